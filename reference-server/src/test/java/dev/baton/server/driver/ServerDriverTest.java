@@ -233,6 +233,7 @@ class ServerDriverTest {
                         StorageOp.Kind.SNAPSHOT_COMMIT);
     }
 
+    /** Sends requests in one turn, and returns when this turn has passed its operations to the storage. */
     private void write(TestLane lane, int count, OpRequest request) throws Exception {
         executor.submit(() -> {
                     for (int i = 0; i < count; i++) {
@@ -240,6 +241,8 @@ class ServerDriverTest {
                     }
                 })
                 .get(60, TimeUnit.SECONDS);
+        // The end of the turn is a later task of the executor.
+        executor.submit(() -> {}).get(60, TimeUnit.SECONDS);
     }
 
     @Test
