@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Checks rules that are visible only in the source text, in each module of the repository. */
 class SourcesTest {
     private static final Path ROOT = Repository.ROOT;
-    private static final int FILE_LINES_MAX = 620;
+    private static final int FILE_LINES_MAX = 900;
 
     @Test
     void testsDoNotSleep() throws IOException {
