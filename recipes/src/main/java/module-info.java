@@ -1,4 +1,5 @@
 /** Locks, leaders and the other recipes: their API, without state machines and drivers. */
+@SuppressWarnings("module") // the build has no starter yet when it compiles this module
 module dev.baton.recipes {
     requires transitive dev.baton.client;
     requires com.fasterxml.jackson.core;
@@ -7,14 +8,14 @@ module dev.baton.recipes {
     requires static com.google.errorprone.annotations;
     requires static org.jspecify;
 
-    uses dev.baton.recipes.lock.LockCheck;
-
     exports dev.baton.recipes;
     exports dev.baton.recipes.atomic;
     exports dev.baton.recipes.barrier;
     exports dev.baton.recipes.config;
     exports dev.baton.recipes.discovery;
     exports dev.baton.recipes.group;
+    exports dev.baton.recipes.internal.hook to
+            dev.baton.spring;
     exports dev.baton.recipes.leader;
     exports dev.baton.recipes.lock;
     exports dev.baton.recipes.node;

@@ -168,10 +168,6 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         if (options.hasChildren()) {
             return inSteps(view -> new RecursiveDelete(view, path, options.timeout()).run());
         }
-        if (options.guaranteedCzxid() != 0) {
-            Duration timeout = options.timeout() == null ? this.options.operationTimeout() : options.timeout();
-            return inSteps(view -> new GuaranteedDelete(view, path, options.guaranteedCzxid(), timeout).run());
-        }
         return requests.call(
                 path, options.timeout(), at -> new Delete.Request(at, options.version()), (body, zxid) -> NOTHING);
     }

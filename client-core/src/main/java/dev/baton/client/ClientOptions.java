@@ -137,7 +137,7 @@ public final class ClientOptions {
      * Sets the executor that runs callbacks: watchers, listeners and the code after futures. The client gives it one
      * task at a time, so any executor is suitable. Default are daemon threads that all clients share.
      */
-    public ClientOptions withCallbackExecutor(Executor executor) {
+    ClientOptions withCallbackExecutor(Executor executor) {
         Objects.requireNonNull(executor, "executor");
         return with(v -> v.callbackExecutor = executor);
     }
@@ -160,18 +160,9 @@ public final class ClientOptions {
     }
 
     /** Sets the resolver for host names. Default is {@link NameResolver#PLATFORM}. */
-    public ClientOptions withNameResolver(NameResolver resolver) {
+    ClientOptions withNameResolver(NameResolver resolver) {
         Objects.requireNonNull(resolver, "resolver");
         return with(v -> v.resolver = resolver);
-    }
-
-    /**
-     * Moves the client to another server about once per interval, at a moment without requests in flight. So clients
-     * spread again after a rolling restart. The session continues. Default is never.
-     */
-    public ClientOptions withRebalanceInterval(Duration interval) {
-        OptionChecks.between("rebalance interval", interval, Duration.ofMillis(100), DAY);
-        return with(v -> v.rebalance = interval);
     }
 
     /** Sets a listener that receives the end of each request. Default is none. */
@@ -252,7 +243,8 @@ public final class ClientOptions {
     }
 
     /** Returns the executor for callbacks, or null for the shared threads. */
-    public @Nullable Executor callbackExecutor() {
+    @Nullable
+    Executor callbackExecutor() {
         return values.callbackExecutor;
     }
 
@@ -272,7 +264,7 @@ public final class ClientOptions {
     }
 
     /** Returns the resolver for host names. */
-    public NameResolver nameResolver() {
+    NameResolver nameResolver() {
         return values.resolver;
     }
 
@@ -284,11 +276,6 @@ public final class ClientOptions {
     /** Returns the listener for requests, or null. */
     public @Nullable RequestListener requestListener() {
         return values.listener;
-    }
-
-    /** Returns the interval of moves to other servers, or null for never. */
-    public @Nullable Duration rebalanceInterval() {
-        return values.rebalance;
     }
 
     /** Returns the provider of servers, or null if the connect string has them. */
@@ -347,9 +334,6 @@ public final class ClientOptions {
         SaslOptions sasl;
 
         @Nullable
-        Duration rebalance;
-
-        @Nullable
         HostProvider hostProvider;
 
         Values(ConnectString connect, String connectText) {
@@ -378,7 +362,6 @@ public final class ClientOptions {
             sasl = that.sasl;
             resolver = that.resolver;
             aclProvider = that.aclProvider;
-            rebalance = that.rebalance;
             hostProvider = that.hostProvider;
         }
     }

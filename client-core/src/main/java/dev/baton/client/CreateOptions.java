@@ -54,13 +54,8 @@ public final class CreateOptions {
 
     /** Returns the default options with another mode. A TTL mode also needs {@link #withTtl}. */
     public static CreateOptions of(CreateMode mode) {
-        return DEFAULT.withMode(mode);
-    }
-
-    /** Sets the kind of the znode. */
-    public CreateOptions withMode(CreateMode mode) {
         Objects.requireNonNull(mode, "mode");
-        return with(v -> v.mode = mode);
+        return DEFAULT.with(v -> v.mode = mode);
     }
 
     /** Sets the ACL, which must not be empty. Default is the ACL of the client's {@link AclProvider}. */
@@ -100,15 +95,7 @@ public final class CreateOptions {
      * so the outcome is known while the session lives.
      */
     public CreateOptions withProtection() {
-        return withProtectedId(UUID.randomUUID().toString());
-    }
-
-    /** Protects the creation as {@link #withProtection()} does, with the caller's id. Use each id once. */
-    public CreateOptions withProtectedId(String id) {
-        if (id.isEmpty() || id.indexOf('/') >= 0) {
-            throw new IllegalArgumentException("protectedId is '" + id + "'; it must not be empty or contain '/'");
-        }
-        return with(v -> v.protectedId = id);
+        return with(v -> v.protectedId = UUID.randomUUID().toString());
     }
 
     /** Sets the time for each request; default is the client's operation timeout. */

@@ -6,7 +6,6 @@ import dev.baton.client.session.SessionConfig;
 import dev.baton.client.transport.DriverConfig;
 import dev.baton.client.transport.LastAddresses;
 import dev.baton.wire.op.Auth;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -25,7 +24,6 @@ final class DriverConfigFactory {
 
     static DriverConfig of(ClientOptions options) {
         List<HostPort> hosts = hosts(options.servers(), options.shuffledServers());
-        Duration rebalance = options.rebalanceInterval();
         RequestListener listener = options.requestListener();
         List<Auth.Request> auth = new ArrayList<>();
         for (AuthInfo info : options.auth()) {
@@ -43,7 +41,7 @@ final class DriverConfigFactory {
                 new Chroot(options.chroot()),
                 auth,
                 options.sasl() != null,
-                rebalance == null ? Long.MAX_VALUE : rebalance.toNanos(),
+                Long.MAX_VALUE,
                 ThreadLocalRandom.current().nextLong());
         return new DriverConfig(
                 session,

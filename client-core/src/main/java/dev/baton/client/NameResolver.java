@@ -6,7 +6,7 @@ import java.util.List;
 
 /** Resolves host names. The client calls it for each attempt to connect, on a thread that may block. */
 @FunctionalInterface
-public interface NameResolver {
+interface NameResolver {
     /** Uses the resolver of the JDK and returns all addresses of a name. */
     NameResolver PLATFORM = host -> List.of(InetAddress.getAllByName(host));
 

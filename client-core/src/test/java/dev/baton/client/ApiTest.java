@@ -104,7 +104,6 @@ class ApiTest {
                 .hasMessageContaining("backoff max");
         assertThatThrownBy(() -> ReadOptions.DEFAULT.withTimeout(Duration.ZERO)).hasMessageContaining("timeout");
         assertThatThrownBy(() -> CreateOptions.DEFAULT.withAcl(List.of())).hasMessageContaining("Acl.OPEN");
-        assertThatThrownBy(() -> CreateOptions.DEFAULT.withProtectedId("a/b")).hasMessageContaining("protectedId");
         assertThatThrownBy(() -> CreateOptions.DEFAULT.withTtl(Duration.ofDays(99_999)))
                 .hasMessageContaining("ttl");
     }
@@ -115,7 +114,6 @@ class ApiTest {
         assertThat(options.backoffMin()).isEqualTo(Duration.ofMillis(50));
         assertThat(options.backoffMax()).isEqualTo(Duration.ofSeconds(1));
         assertThat(options.readOnlyAllowed()).isFalse();
-        assertThat(options.rebalanceInterval()).isNull();
     }
 
     @Test

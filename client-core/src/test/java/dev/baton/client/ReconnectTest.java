@@ -248,29 +248,4 @@ class ReconnectTest {
             await("the end of the first connection").atMost(LIMIT).until(() -> first.openConnections() == 0);
         }
     }
-
-    @Test
-    void movesToAnotherServerNowAndThenWithItsSessionIfAskedTo() {
-        AtomicInteger resumed = new AtomicInteger();
-        FakeServer.Script noting = connection -> {
-            if (connection.handshake().sessionId() == 77) {
-                resumed.incrementAndGet();
-            }
-            connection.serveReads();
-        };
-        try (FakeServer first = new FakeServer(noting);
-                FakeServer second = new FakeServer(noting);
-                BatonClient client = BatonClient.connect(ClientOptions.of(first.address() + "," + second.address())
-                        .withRebalanceInterval(Duration.ofMillis(100)))) {
-            await().atMost(LIMIT).until(() -> {
-                client.getData("/x");
-                return resumed.get() >= 2;
-            });
-            assertThat(first.accepted.get()).isPositive();
-            assertThat(second.accepted.get()).isPositive();
-            assertThat(client.diagnostics().toString())
-                    .contains("MOVED_BY_CHOICE")
-                    .doesNotContain("CONNECTION_BROKEN");
-        }
-    }
 }

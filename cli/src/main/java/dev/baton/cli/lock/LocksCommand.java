@@ -4,7 +4,6 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.output.Table;
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.lock.Deadlock;
 import dev.baton.recipes.lock.LockInspector;
 import dev.baton.recipes.lock.LockInspector.LockStatus;
 import dev.baton.recipes.lock.LockOwner;
@@ -12,7 +11,6 @@ import dev.baton.recipes.lock.LockParticipant;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -22,28 +20,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows the holders of locks, finds deadlocks, and takes locks from their holders. */
+/** Shows the holders of locks, and takes locks from their holders. */
 @Command(
         name = "locks",
         description = {
             "Shows which client holds each lock at or below a path, and how many wait.",
             "Knows the locks of Baton, Curator and kazoo. The last two do not name host and thread."
         },
-        footer = {
-            "",
-            "Examples:",
-            "  baton locks /locks",
-            "  baton locks --deadlocks /locks",
-            "  baton locks --release /locks/stock"
-        })
+        footer = {"", "Examples:", "  baton locks /locks", "  baton locks --release /locks/stock"})
 public final class LocksCommand implements Callable<Integer> {
     private final BatonCommand baton;
 
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "A lock, or a parent of locks. Default: /locks.")
     private String path = "/locks";
-
-    @Option(names = "--deadlocks", description = "Only show tasks that wait for each other. The exit code is then 1.")
-    private boolean deadlocks;
 
     @Option(names = "--release", description = "Take the locks from their holders, which can still be at work.")
     private boolean release;
@@ -69,9 +58,6 @@ public final class LocksCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         BatonClient client = baton.client();
         LockInspector inspector = LockInspector.on(client, path);
-        if (deadlocks) {
-            return show(inspector.deadlocks());
-        }
         List<Held> held = new ArrayList<>();
         for (LockStatus lock : inspector.locks()) {
             lock.holders().forEach(holder -> held.add(new Held(lock, holder)));
@@ -137,42 +123,5 @@ public final class LocksCommand implements Callable<Integer> {
             return seconds + " s";
         }
         return seconds < 7200 ? seconds / 60 + " min" : seconds / 3600 + " h";
-    }
-
-    private int show(List<Deadlock> found) {
-        List<Map.Entry<Integer, Deadlock.Task>> tasks = new ArrayList<>();
-        for (int i = 0; i < found.size(); i++) {
-            for (Deadlock.Task task : found.get(i).tasks()) {
-                tasks.add(Map.entry(i + 1, task));
-            }
-        }
-        Table<Map.Entry<Integer, Deadlock.Task>> table = new Table<Map.Entry<Integer, Deadlock.Task>>()
-                .column("DEADLOCK", "deadlock", Map.Entry::getKey)
-                .column("HOLDS", "holds", task -> task.getValue().holder().path())
-                .column(
-                        "WAITS FOR",
-                        "waitsFor",
-                        task -> task.getValue().waiter().path())
-                .column("OWNER", "owner", task -> owner(task.getValue().waiter()), task -> ownerText(task.getValue()));
-        baton.printer().print(table, tasks);
-        return found.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
-    }
-
-    private static String ownerText(Deadlock.Task task) {
-        return task.waiter()
-                .owner()
-                .map(owner -> owner.host() + " process " + owner.pid() + " " + owner.taskId())
-                .orElse("-");
-    }
-
-    private static Map<String, Object> owner(LockParticipant participant) {
-        Map<String, Object> object = new LinkedHashMap<>();
-        participant.owner().ifPresent(owner -> {
-            object.put("host", owner.host());
-            object.put("pid", owner.pid());
-            object.put("thread", owner.thread());
-            object.put("task", owner.taskId());
-        });
-        return object;
     }
 }

@@ -18,7 +18,8 @@ import java.util.List;
  * @param chroot stripped from the paths of events
  * @param auth credentials for every connection
  * @param sasl whether each connection begins with a SASL exchange
- * @param rebalanceNanos about how often to move to another server, {@link Long#MAX_VALUE} for never
+ * @param rebalanceNanos about how often to move to another server, {@link Long#MAX_VALUE} for never. Only the
+ *     simulator and tests set it
  * @param seed of the jitter
  */
 public record SessionConfig(

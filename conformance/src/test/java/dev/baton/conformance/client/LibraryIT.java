@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.ClientOptions;
 import dev.baton.client.ConsistencyToken;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.DeleteOptions;
 import dev.baton.conformance.harness.Pairing;
 import dev.baton.conformance.harness.ServerLogs;
 import dev.baton.conformance.harness.ServerUnderTest;
-import dev.baton.data.Stat;
-import dev.baton.testing.FaultProxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -87,26 +84,6 @@ class LibraryIT {
             two.join();
         }
         assertThat(calls.exists(root)).isEmpty();
-    }
-
-    @Test
-    void aGuaranteedDeletionSurvivesTheConnectionAndSparesALaterZnode() throws InterruptedException {
-        try (FaultProxy proxy = FaultProxy.to(server.connectString());
-                BatonClient cut = BatonClient.connect(ClientOptions.of(proxy.connectString()))) {
-            Stat first = calls.create(root + "/x", null).stat();
-            cut.getData(root + "/x");
-            proxy.refuse();
-            proxy.cut();
-            DeleteOptions guaranteed = DeleteOptions.DEFAULT.withGuarantee(first.czxid());
-            CompletableFuture<Void> gone = cut.deleteAsync(root + "/x", guaranteed);
-            proxy.heal();
-            gone.join();
-            assertThat(calls.exists(root + "/x")).isEmpty();
-
-            calls.create(root + "/x", null);
-            cut.delete(root + "/x", guaranteed);
-            assertThat(calls.exists(root + "/x")).isPresent();
-        }
     }
 
     @Test

@@ -160,20 +160,6 @@ class ConsoleIT {
                 .isEqualTo(sentence);
     }
 
-    @Test
-    @Order(1)
-    void tasksThatWaitForEachOtherAreADeadlock() {
-        String locks = "const task = (id) => ({session_id: id, owner: {work: 'job'}});"
-                + "const lock = (path, holder, waiter) => ({path, holders: [task(holder)], waiters: [task(waiter)]});"
-                + "const {deadlocks} = await import('/console/queues.js');";
-        assertThat(browser.run(locks
-                        + "return deadlocks([lock('/a', 1, 2), lock('/b', 2, 1), lock('/c', 1, 3)])"
-                        + ".map(circle => circle.map(one => one.lock.path).sort().join()).join(';')"))
-                .isEqualTo("/a,/b");
-        assertThat(browser.run(locks + "return deadlocks([lock('/a', 1, 2), lock('/b', 2, 3)]).length"))
-                .isEqualTo(0L);
-    }
-
     @ParameterizedTest
     @Order(1)
     @CsvSource({

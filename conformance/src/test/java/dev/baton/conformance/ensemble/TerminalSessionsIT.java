@@ -177,7 +177,6 @@ class TerminalSessionsIT {
                             "LOCK",
                             "/locks/stock",
                             Long.toString(ProcessHandle.current().pid()));
-            assertThat(terminal.run("locks", "--deadlocks", "/locks")).startsWith("DEADLOCK");
             assertThat(terminal.exitCode()).isZero();
             assertThat(terminal.run("locks", "--release", "--dry-run", "/locks"))
                     .contains("Would take 1 locks");

@@ -48,7 +48,6 @@ class CallbackThreadIT extends RecipeSuite {
         locks(client).forEach((name, lock) -> {
             calls.put(name, () -> lock.lock(LIMIT));
             calls.put(name + ", if it is free", lock::tryLock);
-            calls.put(name + " of an owner", () -> lock.reentrant().lock("owner", LIMIT));
         });
         Map<String, Throwable> thrown = new LinkedHashMap<>();
         CompletableFuture<Void> called = new CompletableFuture<>();

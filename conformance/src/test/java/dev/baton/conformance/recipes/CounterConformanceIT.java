@@ -242,19 +242,19 @@ class CounterConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(ensembles = true, calm = true)
     void allClientsTogetherStayBelowTheRate(BackEnd kind) throws Exception {
-        var rate = DistributedRateLimiter.Rate.perSecond(50).withBurst(10).withBatchSize(5);
+        var rate = DistributedRateLimiter.Rate.of(20, Duration.ofMillis(400));
         List<DistributedRateLimiter> limiters = List.of(
                 DistributedRateLimiter.on(client(kind), path, rate),
                 DistributedRateLimiter.on(client(kind), path, rate));
         long begun = System.nanoTime();
         List<CompletableFuture<Void>> permits = new ArrayList<>();
-        for (int i = 0; i < 60; i++) {
+        for (int i = 0; i < 64; i++) {
             permits.add(limiters.get(i % 2).acquireAsync(LIMIT));
         }
         for (CompletableFuture<Void> permit : permits) {
             get(permit);
         }
-        // 60 permits: at most a burst of 10 and a batch of 5 for each process are free at once; the rest follow at 50 a
+        // 64 permits: at most a burst of 20 and a batch of 2 for each process are free at once; the rest follow at 50 a
         // second
         assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofMillis(750));
         long greedyFrom = System.nanoTime();

@@ -88,7 +88,6 @@ class FieldReportsIT extends RecipeSuite {
             assertThatThrownBy(() -> lock.lock(LIMIT)).as("%s", lock).isInstanceOf(ClientClosedException.class);
             assertThatThrownBy(lock::tryLock).as("%s", lock).isInstanceOf(ClientClosedException.class);
         }
-        assertThatThrownBy(() -> mutex.reentrant().lock("owner", LIMIT)).isInstanceOf(ClientClosedException.class);
         assertThatThrownBy(() -> semaphore.acquire(1, LIMIT)).isInstanceOf(ClientClosedException.class);
         assertThatThrownBy(() -> semaphore.tryAcquire(1)).isInstanceOf(ClientClosedException.class);
         assertThatThrownBy(() -> get(latch.start().elected()))

@@ -232,19 +232,6 @@ class LeaderTaskIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds
-    void theLockDelayAppliesAfterATaskThatHasNotReturned(BackEnd kind) throws Exception {
-        Duration grace = Duration.ofMillis(1_500);
-        LeaderOptions options = LeaderOptions.of("one").withLockDelay(grace);
-        LeaderLatch latch = leader(client(kind), options.withRevocationGrace(OFTEN));
-        get(work.begun);
-        long from = System.nanoTime();
-        get(latch.closeAsync());
-        get(closing(LeaderLatch.on(client(kind), path, options)).start().elected());
-        assertThat(System.nanoTime() - from).isGreaterThanOrEqualTo(grace.toNanos());
-    }
-
-    @ParameterizedTest
-    @OnBackEnds
     void aTaskThatReturnsEndsTheLeadershipAndRunsAgain(BackEnd kind) throws Exception {
         List<Long> tokens = new CopyOnWriteArrayList<>();
         List<RevokedReason> reasons = new CopyOnWriteArrayList<>();

@@ -219,24 +219,6 @@ class LeadershipIT extends RecipeSuite {
         assertThat(get(leadership.revoked())).isEqualTo(RevokedReason.UNHEALTHY);
     }
 
-    @ParameterizedTest
-    @OnBackEnds
-    void theHighestPriorityLeadsInTheEnd(BackEnd kind) throws Exception {
-        LeaderLatch low =
-                latch(client(kind), LeaderOptions.of("low").withPriority(1)).start();
-        Leadership lowTerm = get(low.elected());
-        LeaderLatch middle = latch(client(kind), LeaderOptions.of("middle").withPriority(2));
-        LeaderLatch high = latch(client(kind), LeaderOptions.of("high").withPriority(3));
-        middle.start();
-        high.start();
-        await().atMost(LIMIT).until(high::isLeader);
-        assertThat(get(lowTerm.revoked())).isEqualTo(RevokedReason.PREEMPTED);
-        awaitChildren(kind, path, 3);
-        assertThat(get(high.participantsAsync()).get(0)).matches(one -> one.id().equals("high") && one.priority() == 3);
-        get(high.closeAsync());
-        await().atMost(LIMIT).until(middle::isLeader);
-    }
-
     /** Field report CURATOR-171 and similar ones: a latch did not notice that its node was deleted. */
     @ParameterizedTest
     @OnBackEnds

@@ -21,8 +21,6 @@ import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockTimeoutException;
 import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.Mutex;
-import dev.baton.recipes.lock.ReentrantFencedLock;
-import dev.baton.recipes.lock.ReentryExceededException;
 import dev.baton.testing.FaultProxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,33 +37,9 @@ import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.framework.recipes.locks.Revoker;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Tests reentrant locks, multi-locks, cohorts, limits, revocation, fences and tasks. */
+/** Tests locks of the JDK, multi-locks, cohorts, limits, revocation, fences and tasks. */
 class LockFeaturesIT extends RecipeSuite {
     private static final Duration SOON = Duration.ofMillis(300);
-
-    @ParameterizedTest
-    @OnBackEnds
-    void anOwnerGetsItsLockAgain(BackEnd kind) throws Exception {
-        BatonClient client = client(kind);
-        ReentrantFencedLock locks = Mutex.on(client, path).reentrant();
-        LockHandle outer = locks.lock("job-1", LIMIT);
-        LockHandle inner = locks.lock("job-1", LIMIT);
-        assertThat(inner.fencingToken()).isEqualTo(outer.fencingToken());
-        assertThat(locks.holdCount("job-1")).isEqualTo(2);
-        assertThat(locks.tryLock("job-2")).isEmpty();
-        assertThatThrownBy(() -> locks.lock("job-2", SOON)).isInstanceOf(LockTimeoutException.class);
-        CompletableFuture<LockHandle> other = locks.lockAsync("job-2", LIMIT);
-        outer.release();
-        outer.release();
-        assertThat(outer.state()).isEqualTo(LockState.RELEASED);
-        assertHeld(inner);
-        assertThat(other).isNotDone();
-        inner.release();
-        assertThat(get(other).fencingToken()).isGreaterThan(inner.fencingToken());
-        get(get(other).releaseAsync());
-        awaitChildren(kind, path, 0);
-        assertThat(locks.holdCount("job-2")).isZero();
-    }
 
     /**
      * Field reports CURATOR-337 and CURATOR-24.2: outdated entries of an owner led to releases of locks that it did not
@@ -74,15 +48,15 @@ class LockFeaturesIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(slow = true)
     void anOwnerWhoseLockWasLostAcquiresANewOne(BackEnd kind) throws Exception {
-        ReentrantFencedLock locks = Mutex.on(client(kind), path).reentrant();
-        LockHandle first = locks.lock("job", LIMIT);
+        Mutex locks = Mutex.on(client(kind), path);
+        LockHandle first = locks.lock(LIMIT);
         get(observer(kind).deleteAsync(first.path()));
         assertThat(get(first.lost())).isEqualTo(LostReason.NODE_DELETED);
-        LockHandle second = locks.lock("job", LIMIT);
+        LockHandle second = locks.lock(LIMIT);
         assertThat(second.fencingToken()).isGreaterThan(first.fencingToken());
         first.release();
         assertHeld(second);
-        CompletableFuture<LockHandle> cancelled = locks.lockAsync("other", LIMIT);
+        CompletableFuture<LockHandle> cancelled = locks.lockAsync(LIMIT);
         awaitChildren(kind, path, 2);
         cancelled.cancel(false);
         awaitChildren(kind, path, 1);
@@ -293,20 +267,6 @@ class LockFeaturesIT extends RecipeSuite {
         LockHandle hanging = Mutex.on(client(kind), path, LockOptions.DEFAULT.withHealthCheck(never::join, often, SOON))
                 .lock(LIMIT);
         assertThat(get(hanging.lost())).isEqualTo(LostReason.UNHEALTHY);
-    }
-
-    @ParameterizedTest
-    @OnBackEnds
-    void anOwnerCannotExceedItsLimit(BackEnd kind) throws Exception {
-        ReentrantFencedLock locks = Mutex.on(client(kind), path).reentrant(2);
-        LockHandle outer = locks.lock("job", LIMIT);
-        LockHandle inner = locks.tryLock("job").orElseThrow();
-        assertThatThrownBy(() -> locks.lock("job", LIMIT)).isInstanceOf(ReentryExceededException.class);
-        assertThatThrownBy(() -> locks.tryLock("job")).isInstanceOf(ReentryExceededException.class);
-        inner.release();
-        locks.lock("job", LIMIT).release();
-        assertHeld(outer);
-        assertThat(locks.holdCount("job")).isEqualTo(1);
     }
 
     @ParameterizedTest

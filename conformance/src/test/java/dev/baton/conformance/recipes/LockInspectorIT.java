@@ -5,159 +5,26 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.ClientClosedException;
-import dev.baton.client.error.NoNodeException;
 import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.OnBackEnds;
 import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LostReason;
-import dev.baton.recipes.lock.CohortLock;
-import dev.baton.recipes.lock.Deadlock;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
-import dev.baton.recipes.lock.FencedLock;
 import dev.baton.recipes.lock.LockInspector;
 import dev.baton.recipes.lock.LockOptions;
-import dev.baton.recipes.lock.LockOwner;
 import dev.baton.recipes.lock.LockParticipant;
-import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.semaphore.DistributedSemaphore;
-import dev.baton.recipes.semaphore.Permits;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Tests {@link LockInspector}: participants of many locks, deadlocks and forced releases. */
+/** Tests {@link LockInspector}: participants of many locks and forced releases. */
 class LockInspectorIT extends RecipeSuite {
-    private static final LockOptions YIELDING = LockOptions.DEFAULT.withRevocationGrace(Duration.ofMillis(300));
-
-    /** A thread that runs one action after the other. */
-    private ExecutorService thread() {
-        ExecutorService thread = Executors.newSingleThreadExecutor();
-        closing(thread::shutdownNow);
-        return thread;
-    }
-
-    private static LockOptions of(String service) {
-        return YIELDING.withOwner(LockOwner.of(service, "pod-7"));
-    }
-
-    private static LockHandle held(ExecutorService thread, FencedLock lock) throws Exception {
-        return thread.submit(() -> lock.lock(LIMIT)).get();
-    }
-
-    private Future<LockHandle> waiting(BackEnd kind, ExecutorService thread, FencedLock lock) throws Exception {
-        int before = childCount(kind, lock.path());
-        Future<LockHandle> waiting = thread.submit(() -> lock.lock(LIMIT));
-        awaitChildren(kind, lock.path(), before + 1);
-        return waiting;
-    }
-
-    /** Reads after a sync, since the inspector can use another member than the one that has all changes. */
-    private List<Deadlock> deadlocks(BatonClient client) throws Exception {
-        get(client.syncAsync(path));
-        return LockInspector.on(client, path).deadlocks();
-    }
-
-    @ParameterizedTest
-    @OnBackEnds(ensembles = true)
-    void aDeadlockIsReportedAndEndsWithItsVictim(BackEnd kind) throws Exception {
-        BatonClient one = client(kind);
-        BatonClient two = client(kind);
-        String a = path + "/a";
-        String b = path + "/b";
-        ExecutorService billing = thread();
-        ExecutorService shipping = thread();
-        LockHandle heldByBilling = held(billing, Mutex.on(one, a, of("billing")));
-        LockHandle heldByShipping = held(shipping, Mutex.on(two, b, of("shipping")));
-        Future<LockHandle> wantedByBilling = waiting(kind, billing, Mutex.on(one, b, of("billing")));
-        assertThat(deadlocks(observer(kind))).as("one only waits").isEmpty();
-        Future<LockHandle> innocent = waiting(kind, thread(), Mutex.on(two, a));
-        Future<LockHandle> wantedByShipping = waiting(kind, shipping, Mutex.on(two, a, of("shipping")));
-
-        List<Deadlock> found = deadlocks(observer(kind));
-        assertThat(found).hasSize(1);
-        Deadlock deadlock = found.get(0);
-        assertThat(deadlock.tasks())
-                .extracting(task -> task.holder().owner().orElseThrow().service())
-                .containsExactly("shipping", "billing");
-        assertThat(deadlock.tasks())
-                .extracting(task -> task.holder().fencingToken())
-                .containsExactly(heldByShipping.fencingToken(), heldByBilling.fencingToken());
-        assertThat(deadlock.tasks())
-                .extracting(task -> task.waiter().sessionId())
-                .containsExactly(two.sessionId(), one.sessionId());
-        assertThat(deadlock.isConfirmed())
-                .as("threads may hand on what they hold")
-                .isFalse();
-        assertThat(deadlock.toString()).contains("service=billing", "holds " + a + " and waits for " + b);
-
-        LockInspector inspector = LockInspector.on(observer(kind), a, b);
-        LockParticipant asked = get(inspector.requestRevocationAsync(deadlock));
-        assertThat(asked.fencingToken()).as("the younger hold").isEqualTo(heldByShipping.fencingToken());
-        assertThat(get(heldByShipping.lost())).isEqualTo(LostReason.REVOKED);
-        assertHeld(wantedByBilling.get());
-        assertThat(deadlocks(observer(kind))).isEmpty();
-        heldByBilling.release();
-        innocent.get().release();
-        assertHeld(wantedByShipping.get());
-    }
-
-    /** If sessions were tasks, each of these would be a deadlock. */
-    @ParameterizedTest
-    @OnBackEnds
-    void threadsOfOneSessionAreNoDeadlock(BackEnd kind) throws Exception {
-        BatonClient one = client(kind);
-        BatonClient two = client(kind);
-        held(thread(), Mutex.on(one, path + "/a"));
-        held(thread(), Mutex.on(two, path + "/b"));
-        waiting(kind, thread(), Mutex.on(one, path + "/b"));
-        waiting(kind, thread(), Mutex.on(two, path + "/a"));
-        assertThat(deadlocks(observer(kind))).isEmpty();
-
-        ExecutorService asking = thread();
-        for (BatonClient client : List.of(one, two)) {
-            String mine = path + "/c" + client.sessionId();
-            asking.submit(() -> get(Mutex.on(client, mine).lockAsync(LIMIT))).get();
-        }
-        for (BatonClient client : List.of(one, two)) {
-            String others = path + "/c" + (client == one ? two : one).sessionId();
-            asking.submit(() -> Mutex.on(client, others).lockAsync(LIMIT)).get();
-            awaitChildren(kind, others, 2);
-        }
-        assertThat(deadlocks(observer(kind))).as("one thread asks for many").isEmpty();
-    }
-
-    @ParameterizedTest
-    @OnBackEnds
-    void asynchronousTasksAreADeadlockByTheirIds(BackEnd kind) throws Exception {
-        BatonClient client = client(kind);
-        LockOptions job17 = YIELDING.withOwner(LockOwner.UNNAMED.withTaskId("job-17"));
-        LockOptions job18 = YIELDING.withOwner(LockOwner.UNNAMED.withTaskId("job-18"));
-        get(Mutex.on(client, path + "/a", job17).lockAsync(LIMIT));
-        get(Mutex.on(client, path + "/b", job18).lockAsync(LIMIT));
-        CompletableFuture<LockHandle> first =
-                Mutex.on(client, path + "/b", job17).lockAsync(LIMIT);
-        CompletableFuture<LockHandle> second =
-                Mutex.on(client, path + "/a", job18).lockAsync(LIMIT);
-        awaitChildren(kind, path + "/a", 2);
-        awaitChildren(kind, path + "/b", 2);
-        Deadlock deadlock = deadlocks(observer(kind)).get(0);
-        assertThat(deadlock.isConfirmed()).isTrue();
-        assertThat(deadlock.tasks())
-                .extracting(task -> task.waiter().owner().orElseThrow().taskId())
-                .containsExactly("job-18", "job-17");
-        get(LockInspector.on(client, path).requestRevocationAsync(deadlock));
-        assertHeld(get(first));
-        assertThat(second).isNotDone();
-    }
 
     @ParameterizedTest
     @OnBackEnds
@@ -186,79 +53,6 @@ class LockInspectorIT extends RecipeSuite {
                 .as("the holder has already lost the lock")
                 .isFalse();
         assertHeld(get(next));
-    }
-
-    /**
-     * The acquisition releases its place in the queue as soon as there is a permit, whatever else the owner waits for.
-     */
-    @ParameterizedTest
-    @OnBackEnds
-    void aWaitingPermitAcquisitionIsNoDeadlock(BackEnd kind) throws Exception {
-        BatonClient client = client(kind);
-        String permits = path + "/permits";
-        LockOptions job17 = YIELDING.withOwner(LockOwner.UNNAMED.withTaskId("job-17"));
-        LockOptions job18 = YIELDING.withOwner(LockOwner.UNNAMED.withTaskId("job-18"));
-        Permits taken = DistributedSemaphore.on(client, permits, 2).acquire(2, LIMIT);
-        LockHandle held = get(Mutex.on(client, path + "/a", job18).lockAsync(LIMIT));
-        CompletableFuture<Permits> first =
-                DistributedSemaphore.on(client, permits, 2, job17).acquireAsync(1, LIMIT);
-        awaitChildren(kind, permits + "/locks", 1);
-        CompletableFuture<LockHandle> wanted =
-                Mutex.on(client, path + "/a", job17).lockAsync(LIMIT);
-        awaitChildren(kind, path + "/a", 2);
-        CompletableFuture<Permits> second =
-                DistributedSemaphore.on(client, permits, 2, job18).acquireAsync(1, LIMIT);
-        awaitChildren(kind, permits + "/locks", 2);
-        assertThat(deadlocks(observer(kind))).isEmpty();
-        taken.release();
-        get(first);
-        get(second);
-        held.release();
-        assertHeld(get(wanted));
-    }
-
-    /** Any thread can acquire the next lock of a multi-lock: the one that has the reply for the previous lock. */
-    @ParameterizedTest
-    @OnBackEnds
-    void aMultiLockCanDeadlockWithSingleLocks(BackEnd kind) throws Exception {
-        BatonClient one = client(kind);
-        BatonClient two = client(kind);
-        MultiLock all = MultiLock.of(
-                List.of(Mutex.on(one, path + "/a"), Mutex.on(one, path + "/b"), Mutex.on(one, path + "/c")));
-        ExecutorService byHand = thread();
-        java.util.concurrent.locks.Lock last =
-                Mutex.on(two, path + "/c", YIELDING).asJavaLock();
-        byHand.submit(last::lock).get();
-        Future<LockHandle> waiting = thread().submit(() -> all.lock(LIMIT));
-        awaitChildren(kind, path + "/c", 2);
-        waiting(kind, byHand, Mutex.on(two, path + "/b"));
-        Deadlock deadlock = deadlocks(observer(kind)).get(0);
-        assertThat(deadlock.tasks())
-                .extracting(task -> task.holder().path())
-                .satisfiesExactly(
-                        c -> assertThat(c).startsWith(path + "/c/"),
-                        b -> assertThat(b).startsWith(path + "/b/"));
-        get(observer(kind).deleteAsync(deadlock.tasks().get(0).holder().path()));
-        assertHeld(waiting.get());
-    }
-
-    /** The members of a cohort share a node, which the first member's thread has requested. */
-    @ParameterizedTest
-    @OnBackEnds
-    void anEarlierMemberOfACohortDoesNotHoldItsLock(BackEnd kind) throws Exception {
-        BatonClient one = client(kind);
-        BatonClient two = client(kind);
-        CohortLock cohort = CohortLock.of(Mutex.on(one, path + "/a"), 64);
-        ExecutorService first = thread();
-        LockHandle turn = held(first, cohort);
-        CompletableFuture<LockHandle> next = cohort.lockAsync(LIMIT);
-        turn.release();
-        assertThat(get(next).fencingToken()).isEqualTo(turn.fencingToken());
-        ExecutorService other = thread();
-        held(other, Mutex.on(two, path + "/b"));
-        waiting(kind, first, Mutex.on(one, path + "/b"));
-        waiting(kind, other, Mutex.on(two, path + "/a"));
-        assertThat(deadlocks(observer(kind))).isEmpty();
     }
 
     @ParameterizedTest
@@ -331,13 +125,11 @@ class LockInspectorIT extends RecipeSuite {
     @OnBackEnds
     void futuresFailWithTheOriginalException(BackEnd kind) throws Exception {
         LockParticipant gone = new LockParticipant(path + "/lock-0000000001", 1, 1, Instant.EPOCH, Optional.empty());
-        Deadlock over = new Deadlock(List.of(new Deadlock.Task(gone, gone)));
         BatonClient client = client(kind);
         LockInspector inspector = LockInspector.on(client, path);
-        assertThat(failureOf(inspector.requestRevocationAsync(over))).isInstanceOf(NoNodeException.class);
         client.close();
         assertThat(failureOf(inspector.locksAsync())).isInstanceOf(ClientClosedException.class);
-        assertThat(failureOf(inspector.deadlocksAsync())).isInstanceOf(ClientClosedException.class);
+        assertThat(failureOf(inspector.forceUnlockAsync(gone))).isInstanceOf(ClientClosedException.class);
         assertThat(failureOf(Mutex.on(client, path).participantsAsync())).isInstanceOf(ClientClosedException.class);
         assertThat(failureOf(Mutex.on(client, path).requestRevocationAsync()))
                 .isInstanceOf(ClientClosedException.class);

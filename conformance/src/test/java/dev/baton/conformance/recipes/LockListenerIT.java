@@ -122,9 +122,6 @@ class LockListenerIT extends RecipeSuite {
         forget();
         get(reader.releaseAsync());
         awaitTold("released");
-        forget();
-        get(Mutex.on(client, path, observed.withLockDelay(SOON)).lock(LIMIT).releaseAsync());
-        awaitTold("acquired", "released");
     }
 
     @ParameterizedTest

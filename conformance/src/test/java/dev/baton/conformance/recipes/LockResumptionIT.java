@@ -12,10 +12,8 @@ import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
-import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.Mutex;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,19 +79,5 @@ class LockResumptionIT extends RecipeSuite {
                 .hasCauseInstanceOf(LockLostException.class);
         assertHeld(held);
         assertThat(childCount(on, path)).isEqualTo(1);
-    }
-
-    @ParameterizedTest
-    @OnBackEnds(ensembles = true)
-    void noLockDelayBegins(BackEnd on) throws Exception {
-        LockOptions options = LockOptions.DEFAULT.withLockDelay(Duration.ofHours(1));
-        BatonClient first = client(on);
-        LockHandle former = Mutex.on(first, path, options).lock(LIMIT);
-        BatonClient second = resume(on, export(first));
-        LockHandle handle = get(Mutex.on(second, path, options).resumeAsync(former.fencingToken(), LIMIT));
-        assertThat(handle.fencingToken()).isEqualTo(former.fencingToken());
-        get(handle.releaseAsync());
-        // released, so the next participant does not wait either
-        get(Mutex.on(second, path, options).lockAsync(LIMIT)).release();
     }
 }

@@ -77,9 +77,9 @@ class PartitionAssignerIT extends RecipeSuite {
         }
     }
 
-    private PartitionAssigner join(BatonClient client, Worker worker, int capacity) {
+    private PartitionAssigner join(BatonClient client, Worker worker) {
         PartitionAssignerOptions options =
-                PartitionAssignerOptions.of(worker.id).withCapacity(capacity).withQuietPeriod(QUIET);
+                PartitionAssignerOptions.of(worker.id).withQuietPeriod(QUIET);
         return PartitionAssigner.join(client, path, PARTITIONS, options, worker);
     }
 
@@ -88,23 +88,23 @@ class PartitionAssignerIT extends RecipeSuite {
     void aPartitionMovesAfterItsOldOwnerHasEndedTheWork(BackEnd kind) throws Exception {
         Board board = new Board();
         Worker a = new Worker(board, "a");
-        PartitionAssigner first = join(client(kind), a, 1);
+        PartitionAssigner first = join(client(kind), a);
         await("all are a's").atMost(LIMIT).until(() -> board.counts().equals(Map.of("a", 6)));
         Map<String, String> before = Map.copyOf(board.owners);
         CompletableFuture<Void> gate = new CompletableFuture<>();
         a.gate = gate;
         Worker b = new Worker(board, "b");
-        PartitionAssigner second = join(client(kind), b, 2);
+        PartitionAssigner second = join(client(kind), b);
         await("an assignment for both")
                 .atMost(LIMIT)
                 .until(() -> first.assignment().containsValue("b"));
-        await("a must release four").atMost(LIMIT).until(() -> first.held().size() == 2);
+        await("a must release three").atMost(LIMIT).until(() -> first.held().size() == 3);
         // the work of a has not ended, so b waits
         assertThat(board.owners).isEqualTo(before);
         assertThat(second.held()).isEmpty();
         gate.complete(null);
-        await("two thirds are b's").atMost(LIMIT).until(() -> board.counts().equals(Map.of("a", 2, "b", 4)));
-        assertThat(second.held()).hasSize(4).allMatch(Partition::isHeld);
+        await("half of them are b's").atMost(LIMIT).until(() -> board.counts().equals(Map.of("a", 3, "b", 3)));
+        assertThat(second.held()).hasSize(3).allMatch(Partition::isHeld);
         get(second.closeAsync());
         await("all are a's again").atMost(LIMIT).until(() -> board.counts().equals(Map.of("a", 6)));
         get(first.closeAsync());
@@ -120,7 +120,7 @@ class PartitionAssignerIT extends RecipeSuite {
         Board board = new Board();
         FaultProxy link = link(kind);
         BatonClient client = client(link, LONG_SESSION);
-        PartitionAssigner partitionAssigner = join(client, new Worker(board, "a"), 1);
+        PartitionAssigner partitionAssigner = join(client, new Worker(board, "a"));
         await("all are a's").atMost(LIMIT).until(() -> board.counts().equals(Map.of("a", 6)));
         cut(link, client);
         CompletableFuture<Void> closed = partitionAssigner.closeAsync();
@@ -139,9 +139,9 @@ class PartitionAssignerIT extends RecipeSuite {
     @OnBackEnds
     void theLeaderWritesADeletedOrInvalidAssignmentAgain(BackEnd kind) throws Exception {
         Board board = new Board();
-        PartitionAssigner first = closing(join(client(kind), new Worker(board, "a"), 1));
+        PartitionAssigner first = closing(join(client(kind), new Worker(board, "a")));
         await("all are a's").atMost(LIMIT).until(() -> board.counts().equals(Map.of("a", 6)));
-        PartitionAssigner second = closing(join(client(kind), new Worker(board, "b"), 1));
+        PartitionAssigner second = closing(join(client(kind), new Worker(board, "b")));
         await("halves").atMost(LIMIT).until(() -> board.counts().equals(Map.of("a", 3, "b", 3)));
         Map<String, Long> tokens = Map.copyOf(board.tokens);
         String node = path + "/assignment";
@@ -175,8 +175,8 @@ class PartitionAssignerIT extends RecipeSuite {
         BatonClient failing = client(link, BRIEF_SESSION);
         Worker a = new Worker(board, "a");
         Worker b = new Worker(board, "b");
-        PartitionAssigner first = closing(join(failing, a, 1));
-        PartitionAssigner second = closing(join(client(kind), b, 1));
+        PartitionAssigner first = closing(join(failing, a));
+        PartitionAssigner second = closing(join(client(kind), b));
         await("halves").atMost(LIMIT).until(() -> board.counts().equals(Map.of("a", 3, "b", 3)));
         Partition held = first.held().get(0);
         long token = held.fencingToken();

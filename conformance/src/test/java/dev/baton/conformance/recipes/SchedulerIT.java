@@ -97,10 +97,10 @@ class SchedulerIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(slow = true)
-    void anotherInstanceRepeatsARunThatLostItsSession(BackEnd kind) throws Exception {
+    void anotherInstanceRecordsARunThatLostItsSession(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient failing = client(link, BRIEF_SESSION);
-        JobSpec spec = everySecond(MisfirePolicy.RUN_ONCE).withRerunAbandoned(true);
+        JobSpec spec = everySecond(MisfirePolicy.RUN_ONCE);
         CompletableFuture<Long> began = new CompletableFuture<>();
         CompletableFuture<Boolean> stopped = new CompletableFuture<>();
         closing(DistributedScheduler.on(failing, path, "first").schedule(spec, run -> {

@@ -75,27 +75,22 @@ public final class DistributedRateLimiter {
     public static final class Rate {
         private final int permits;
         private final Duration period;
-        private final int burst;
-        private final int batchSize;
 
-        private Rate(int permits, Duration period, int burst, int batchSize) {
+        private Rate(int permits, Duration period) {
             RecipeUtils.positive(period);
-            if (permits < 1 || batchSize < 1 || burst < batchSize) {
-                throw new IllegalArgumentException("permits is " + permits + ", burst is " + burst + ", batchSize is "
-                        + batchSize + "; all must be positive, and burst must not be smaller than batchSize");
+            if (permits < 1) {
+                throw new IllegalArgumentException("permits is " + permits + "; it must be positive");
             }
             this.permits = permits;
             this.period = period;
-            this.burst = burst;
-            this.batchSize = batchSize;
         }
 
         /**
-         * Returns a rate of so many permits for each period. The burst is the same number, and a batch has a tenth of
-         * it.
+         * Returns a rate of so many permits for each period. Clients can take as many at once after an idle time: the
+         * burst. A process takes a tenth of them with one write: a batch.
          */
         public static Rate of(int permits, Duration period) {
-            return new Rate(permits, period, permits, Math.max(1, permits / 10));
+            return new Rate(permits, period);
         }
 
         /** Returns a rate of so many permits for each second, see {@link #of}. */
@@ -103,31 +98,16 @@ public final class DistributedRateLimiter {
             return of(permits, Duration.ofSeconds(1));
         }
 
-        /**
-         * Returns this rate with another burst: the number of permits that clients can take at once after an idle time.
-         */
-        public Rate withBurst(int newBurst) {
-            return new Rate(permits, period, newBurst, batchSize);
-        }
-
-        /**
-         * Returns this rate with another batch size: the number of permits that a process takes with one write. It must
-         * not exceed the burst.
-         */
-        public Rate withBatchSize(int newBatchSize) {
-            return new Rate(permits, period, burst, newBatchSize);
-        }
-
         Duration period() {
             return period;
         }
 
         int burst() {
-            return burst;
+            return permits;
         }
 
         int batchSize() {
-            return batchSize;
+            return Math.max(1, permits / 10);
         }
 
         double microsPerPermit() {
@@ -136,7 +116,7 @@ public final class DistributedRateLimiter {
 
         @Override
         public String toString() {
-            return permits + " in " + period + ", burst=" + burst + ", batchSize=" + batchSize;
+            return permits + " in " + period;
         }
     }
 

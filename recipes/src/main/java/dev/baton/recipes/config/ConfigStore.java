@@ -183,7 +183,7 @@ public final class ConfigStore {
     }
 
     /**
-     * Shows a new version to one audience after the other, and rolls it back if too many instances fail or a step takes
+     * Shows a new version to one audience after the other, and rolls it back if an instance fails or a step takes
      * too long. Waits until the version is active for all instances, or for none. The plan limits the time.
      *
      * <p>If the ensemble does not reply, the call fails and the version stays visible to its last audience.

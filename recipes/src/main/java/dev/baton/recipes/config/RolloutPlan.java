@@ -10,34 +10,27 @@ import java.util.List;
  * The steps of a roll-out, and the conditions for each next step. Immutable: each {@code with} method returns a changed
  * copy.
  *
- * <p>By default, all instances of a step must apply the version, no instance can fail, and a step without instances
- * does not succeed.
+ * <p>The store rolls the version back if one instance fails to apply it. By default, all instances of a step must apply
+ * the version, and a step without instances does not succeed.
  */
 public final class RolloutPlan {
     private final List<Audience> audiences;
     private final double appliedFraction;
-    private final int failuresMax;
     private final Duration stepTimeout;
     private final boolean emptyAudienceAllowed;
 
     private RolloutPlan(
-            List<Audience> audiences,
-            double appliedFraction,
-            int failuresMax,
-            Duration stepTimeout,
-            boolean emptyAudienceAllowed) {
+            List<Audience> audiences, double appliedFraction, Duration stepTimeout, boolean emptyAudienceAllowed) {
+
         if (audiences.isEmpty()) {
             throw new IllegalArgumentException("a roll-out needs at least one audience");
         }
         if (!(appliedFraction >= 0 && appliedFraction <= 1)) {
             throw new IllegalArgumentException("appliedFraction is " + appliedFraction + "; it must be 0 to 1");
         }
-        if (failuresMax < 0) {
-            throw new IllegalArgumentException("failuresMax is " + failuresMax + "; it must not be negative");
-        }
+
         this.audiences = List.copyOf(audiences);
         this.appliedFraction = appliedFraction;
-        this.failuresMax = failuresMax;
         this.stepTimeout = RecipeUtils.positive(stepTimeout);
         this.emptyAudienceAllowed = emptyAudienceAllowed;
     }
@@ -49,7 +42,7 @@ public final class RolloutPlan {
      * @param audiences each should include the one before
      */
     public static RolloutPlan of(Duration stepTimeout, Audience... audiences) {
-        return new RolloutPlan(List.of(audiences), 1, 0, stepTimeout, false);
+        return new RolloutPlan(List.of(audiences), 1, stepTimeout, false);
     }
 
     /** Returns a plan that shows a version to growing percentages of the instances. */
@@ -64,15 +57,7 @@ public final class RolloutPlan {
      * that has vanished counts as one that has not applied it.
      */
     public RolloutPlan withAppliedFraction(double newFraction) {
-        return new RolloutPlan(audiences, newFraction, failuresMax, stepTimeout, emptyAudienceAllowed);
-    }
-
-    /**
-     * Sets how many instances can fail before the version is rolled back. An instance that has failed and then vanished
-     * still counts.
-     */
-    public RolloutPlan withFailuresMax(int newMax) {
-        return new RolloutPlan(audiences, appliedFraction, newMax, stepTimeout, emptyAudienceAllowed);
+        return new RolloutPlan(audiences, newFraction, stepTimeout, emptyAudienceAllowed);
     }
 
     /**
@@ -80,7 +65,7 @@ public final class RolloutPlan {
      * timeout. A small percentage of a few instances is often empty.
      */
     public RolloutPlan withEmptyAudienceAllowed(boolean allowed) {
-        return new RolloutPlan(audiences, appliedFraction, failuresMax, stepTimeout, allowed);
+        return new RolloutPlan(audiences, appliedFraction, stepTimeout, allowed);
     }
 
     List<Audience> audiences() {
@@ -92,6 +77,6 @@ public final class RolloutPlan {
     }
 
     RolloutMachine newMachine() {
-        return new RolloutMachine(audiences.size(), appliedFraction, failuresMax, emptyAudienceAllowed);
+        return new RolloutMachine(audiences.size(), appliedFraction, emptyAudienceAllowed);
     }
 }

@@ -16,22 +16,18 @@ public final class HealthCheck {
     private final @Nullable BooleanSupplier health;
     private final Duration interval;
     private final Duration timeout;
-    private final int successThreshold;
 
-    private HealthCheck(@Nullable BooleanSupplier health, Duration interval, Duration timeout, int successThreshold) {
+    private HealthCheck(@Nullable BooleanSupplier health, Duration interval, Duration timeout) {
         if (interval.isNegative() || interval.isZero() && health != null || interval.compareTo(MAX) > 0) {
             throw new IllegalArgumentException("interval is " + interval + "; it must be positive and at most a year");
         }
         if (timeout.isNegative() || timeout.isZero() || timeout.compareTo(MAX) > 0) {
             throw new IllegalArgumentException("timeout is " + timeout + "; it must be positive and at most a year");
         }
-        if (successThreshold < 1) {
-            throw new IllegalArgumentException("successThreshold is " + successThreshold + "; it must be at least 1");
-        }
+
         this.health = health;
         this.interval = interval;
         this.timeout = timeout;
-        this.successThreshold = successThreshold;
     }
 
     /**
@@ -42,7 +38,7 @@ public final class HealthCheck {
      * @param interval the time between the end of a call and the start of the next one
      */
     public static HealthCheck polling(BooleanSupplier healthy, Duration interval) {
-        return new HealthCheck(healthy, interval, TIMEOUT_DEFAULT, 1);
+        return new HealthCheck(healthy, interval, TIMEOUT_DEFAULT);
     }
 
     /**
@@ -50,17 +46,12 @@ public final class HealthCheck {
      * length.
      */
     public static HealthCheck ttl(Duration ttl) {
-        return new HealthCheck(null, Duration.ZERO, ttl, 1);
+        return new HealthCheck(null, Duration.ZERO, ttl);
     }
 
     /** Sets how long one call of the function can take. Default 5 s. */
     public HealthCheck withTimeout(Duration newTimeout) {
-        return new HealthCheck(health, interval, newTimeout, successThreshold);
-    }
-
-    /** Sets how many good results in a row bring the instance up, at the start and after each bad result. Default 1. */
-    public HealthCheck withSuccessThreshold(int newThreshold) {
-        return new HealthCheck(health, interval, timeout, newThreshold);
+        return new HealthCheck(health, interval, newTimeout);
     }
 
     /** Returns the function; null if the application reports its health. */
@@ -75,9 +66,5 @@ public final class HealthCheck {
 
     Duration timeout() {
         return timeout;
-    }
-
-    int successThreshold() {
-        return successThreshold;
     }
 }

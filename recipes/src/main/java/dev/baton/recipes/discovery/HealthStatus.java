@@ -6,40 +6,29 @@ package dev.baton.recipes.discovery;
  */
 final class HealthStatus {
     private final long validNanos;
-    private final int successThreshold;
-    private int successes;
-    private long lastSuccessNanos;
+    private boolean passing;
+    private long reportedNanos;
 
     /**
      * Starts as unhealthy.
      *
      * @param validNanos the time until a good result expires
-     * @param successThreshold the number of good results in a row that make the instance healthy
      */
-    HealthStatus(long validNanos, int successThreshold) {
+    HealthStatus(long validNanos) {
         this.validNanos = validNanos;
-        this.successThreshold = successThreshold;
     }
 
     void report(boolean healthy, long nowNanos) {
-        if (!healthy) {
-            successes = 0;
-        } else {
-            successes = isValid(nowNanos) ? Math.min(successes + 1, successThreshold) : 1;
-            lastSuccessNanos = nowNanos;
-        }
+        passing = healthy;
+        reportedNanos = nowNanos;
     }
 
     boolean isHealthy(long nowNanos) {
-        return successes >= successThreshold && isValid(nowNanos);
+        return passing && nowNanos - reportedNanos < validNanos;
     }
 
     /** Returns the time until the last good result expires. */
     long nextReviewNanos(long nowNanos) {
-        return isValid(nowNanos) ? lastSuccessNanos + validNanos - nowNanos : validNanos;
-    }
-
-    private boolean isValid(long nowNanos) {
-        return successes > 0 && nowNanos - lastSuccessNanos < validNanos;
+        return isHealthy(nowNanos) ? reportedNanos + validNanos - nowNanos : validNanos;
     }
 }

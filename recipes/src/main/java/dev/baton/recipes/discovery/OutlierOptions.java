@@ -47,12 +47,12 @@ public final class OutlierOptions {
     }
 
     /**
-     * Sets how long an instance stays ejected.
+     * Sets how long an instance stays ejected, for tests.
      *
      * @param base the time after the first ejection; it doubles with each further ejection in a row
      * @param max the longest time
      */
-    public OutlierOptions withEjectionTime(Duration base, Duration max) {
+    OutlierOptions withEjectionTime(Duration base, Duration max) {
         return new OutlierOptions(consecutiveFailures, base, max, ejectedFractionMax);
     }
 

@@ -27,7 +27,7 @@ final class RegistrationHealthMonitor {
         this.client = client;
         this.check = check;
         this.registration = registration;
-        this.status = new HealthStatus(check.interval().plus(check.timeout()).toNanos(), check.successThreshold());
+        this.status = new HealthStatus(check.interval().plus(check.timeout()).toNanos());
         BooleanSupplier health = check.health();
         this.checker = health == null
                 ? null

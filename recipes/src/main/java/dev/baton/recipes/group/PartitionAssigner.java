@@ -19,7 +19,6 @@ import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockOwner;
 import dev.baton.recipes.lock.Mutex;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -47,8 +46,8 @@ import org.slf4j.Logger;
  *
  * <ul>
  *   <li><b>Guarantee:</b> at most one member holds a partition at a time. Each holder has a larger fencing token than
- *       all before it. While there are members, every partition is assigned. The shares are in proportion to the
- *       capacities, rounded to whole partitions.
+ *       all before it. While there are members, every partition is assigned. The shares differ by at most one
+ *       partition.
  *   <li><b>The connection breaks:</b> partitions stay assigned, and {@link Partition#isHeld()} returns false until the
  *       reconnection.
  *   <li><b>The session is lost, or another client deletes a mutex's znode:</b> the assigner calls
@@ -120,8 +119,7 @@ public final class PartitionAssigner implements AutoCloseable {
         this.listener = listener;
         this.partitions = Collections.unmodifiableSortedSet(new TreeSet<>(partitions));
         this.partitions.forEach(partition -> RecipeUtils.name("partition", partition));
-        byte[] capacity = String.valueOf(options.capacity()).getBytes(StandardCharsets.UTF_8);
-        this.membership = ProcessGroup.on(this.client, path + "/members").join(options.id(), capacity);
+        this.membership = ProcessGroup.on(this.client, path + "/members").join(options.id(), new byte[0]);
         this.leader = new PartitionAssignmentLeader(this.client, path, path + "/assignment", this.partitions, options);
         this.watch =
                 NodeWatch.start(client, path + "/assignment", snapshot -> serial.execute(() -> onAssignment(snapshot)));

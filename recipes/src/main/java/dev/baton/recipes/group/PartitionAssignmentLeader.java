@@ -16,11 +16,10 @@ import dev.baton.recipes.leader.LeaderOptions;
 import dev.baton.recipes.leader.Leadership;
 import dev.baton.recipes.leader.RevokedReason;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
@@ -89,8 +88,7 @@ final class PartitionAssignmentLeader implements LeaderListener {
             last = read;
         }
         GroupSnapshot now = members.snapshot();
-        if (read == null
-                || (now.current() && !read.equals(StickyAssignment.divide(read, capacities(now), partitions)))) {
+        if (read == null || (now.current() && !read.equals(StickyAssignment.divide(read, ids(now), partitions)))) {
             divideWhenQuiet();
         }
     }
@@ -135,10 +133,9 @@ final class PartitionAssignmentLeader implements LeaderListener {
 
     private CompletableFuture<?> write(
             Leadership present, GroupSnapshot now, NodeSnapshot snapshot, SortedMap<String, String> lastKnown) {
-        SortedMap<String, Integer> capacities = capacities(now);
+        SortedSet<String> ids = ids(now);
         SortedMap<String, String> read = parse(snapshot);
-        SortedMap<String, String> after =
-                StickyAssignment.divide(read == null ? lastKnown : read, capacities, partitions);
+        SortedMap<String, String> after = StickyAssignment.divide(read == null ? lastKnown : read, ids, partitions);
         if (after.equals(read)) {
             return CompletableFuture.completedFuture(null);
         }
@@ -146,7 +143,7 @@ final class PartitionAssignmentLeader implements LeaderListener {
         Transaction change = snapshot.exists()
                 ? client.transaction().setData(path, json, snapshot.version())
                 : client.transaction().create(path, json);
-        LOG.info("partitions assigned path={} members={} token={}", path, capacities, present.fencingToken());
+        LOG.info("partitions assigned path={} members={} token={}", path, ids, present.fencingToken());
         return present.fence(change).commitAsync();
     }
 
@@ -163,15 +160,10 @@ final class PartitionAssignmentLeader implements LeaderListener {
         }
     }
 
-    private static SortedMap<String, Integer> capacities(GroupSnapshot now) {
-        SortedMap<String, Integer> capacities = new TreeMap<>();
-        now.members().forEach(member -> capacities.put(member.id(), capacityOf(member)));
-        return capacities;
-    }
-
-    private static int capacityOf(GroupMember member) {
-        String text = new String(member.data(), StandardCharsets.UTF_8);
-        return text.matches("[0-9]{1,7}") ? Integer.parseInt(text) : 1;
+    private static SortedSet<String> ids(GroupSnapshot now) {
+        SortedSet<String> ids = new TreeSet<>();
+        now.members().forEach(member -> ids.add(member.id()));
+        return ids;
     }
 
     /** Ends the participation in the election. Completes when its znode is deleted. */

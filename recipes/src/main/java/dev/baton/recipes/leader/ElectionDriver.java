@@ -23,6 +23,7 @@ import dev.baton.recipes.internal.statemachine.ElectionMachine.Input;
 import dev.baton.recipes.internal.statemachine.ElectionMachine.Output;
 import dev.baton.recipes.internal.statemachine.NodeLossReason;
 import dev.baton.recipes.internal.statemachine.NotAdmittedReason;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,6 @@ final class ElectionDriver {
     private static final Duration FOREVER = Duration.ofDays(10_000);
     private static final Duration PAUSE_AFTER_REJECTION = Duration.ofSeconds(1);
     private static final long REFUSAL_LOG_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final long REQUEST_INTERVAL_MILLIS = 500;
 
     /** An input of the machine, with its subject. */
     private record PendingEvent(
@@ -68,7 +68,6 @@ final class ElectionDriver {
     private static final class Run {
         private @Nullable ContentionDriver driver;
         private @Nullable Leadership leadership;
-        private @Nullable LeaderLockDelay lockDelay;
         private boolean withdrawn;
 
         /** Whether the znode was deleted while the leader's task still runs. */
@@ -111,7 +110,7 @@ final class ElectionDriver {
         this.path = path;
         this.options = options;
         this.monitor = new SessionMonitor(client, path);
-        this.machine = new ElectionMachine(options.priority() != 0);
+        this.machine = new ElectionMachine();
         inbox.subscribe(this::take);
         calls.subscribe(call -> call.accept(latest));
     }
@@ -145,10 +144,6 @@ final class ElectionDriver {
 
     private void onHealthCheck(boolean healthy) {
         post(new PendingEvent(healthy ? Input.HEALTHY : Input.UNHEALTHY, null, RevokedReason.UNHEALTHY, null));
-    }
-
-    private static void schedule(long millis, Runnable action) {
-        var unused = RecipeTimer.afterNanos(TimeUnit.MILLISECONDS.toNanos(millis), action);
     }
 
     ListenerRegistration addListener(LeaderListener listener) {
@@ -229,9 +224,7 @@ final class ElectionDriver {
     /** Returns whether the event must wait; then it is posted again later. */
     private boolean mustWait(PendingEvent event) {
         Run own = run;
-        return own != null
-                && (event.input() == Input.FINISHED && awaitsTask(own, event)
-                        || event.input() == Input.ADMITTED && awaitsLockDelay(own, event));
+        return own != null && event.input() == Input.FINISHED && awaitsTask(own, event);
     }
 
     /**
@@ -244,18 +237,6 @@ final class ElectionDriver {
         }
         own.releasedDuringTask = true;
         own.leadership.taskReturned().thenRun(() -> post(end));
-        return true;
-    }
-
-    private boolean awaitsLockDelay(Run own, PendingEvent admission) {
-        Duration delay = options.lockDelay();
-        HeldNode held = admission.held();
-        if (delay == null || held == null || own.withdrawn || own.lockDelay != null) {
-            return false;
-        }
-        own.lockDelay =
-                new LeaderLockDelay(client, path, delay, held, () -> post(admission), cause -> refuse(own, cause));
-        own.lockDelay.begin();
         return true;
     }
 
@@ -307,7 +288,6 @@ final class ElectionDriver {
     private void execute(Output output, PendingEvent event) {
         switch (output) {
             case CONTEND -> contend();
-            case CHECK_PRIORITIES -> checkPriorities();
             case ANNOUNCE -> announce();
             case REVOKE -> revoke(event.why() == null ? RevokedReason.CLOSED : event.why());
             case WITHDRAW -> withdraw();
@@ -322,7 +302,7 @@ final class ElectionDriver {
         Run next = new Run();
         run = next;
         admitted = null;
-        byte[] data = Participant.encode(options.id(), options.priority());
+        byte[] data = options.id().getBytes(StandardCharsets.UTF_8);
         ContentionSpec spec = ContentionSpec.of(path, options.layout().label(), AdmissionRule.MUTEX, true, FOREVER)
                 .withData(() -> data);
         ContentionDriver driver = ContentionDriver.start(monitor, spec, new Caller(next));
@@ -331,9 +311,6 @@ final class ElectionDriver {
             driver.abandon();
         }
         driver.finished().thenRun(() -> post(new PendingEvent(Input.FINISHED, next, null, null)));
-        if (options.priority() != 0) {
-            schedule(REQUEST_INTERVAL_MILLIS, () -> askLeader(next));
-        }
     }
 
     private final class Caller implements ContentionDriver.Listener {
@@ -378,39 +355,6 @@ final class ElectionDriver {
         calls.publish(listener -> listener.onElectionFailed(cause));
         calls.deliver();
         post(new PendingEvent(Input.REFUSED, own, null, null));
-    }
-
-    private void checkPriorities() {
-        HeldNode own = admitted;
-        Run now = run;
-        ElectionParticipants.list(client, path).whenComplete((all, error) -> {
-            boolean outranked = error == null
-                    && own != null
-                    && all.stream()
-                            .anyMatch(one ->
-                                    one.priority() > options.priority() && one.fencingToken() != own.fencingToken());
-            post(new PendingEvent(outranked ? Input.HIGHER_PRIORITY_WAITS : Input.NO_HIGHER_PRIORITY, now, null, null));
-        });
-    }
-
-    /** Asks a leader with a lower priority to resign, and repeats that while this run waits. */
-    private void askLeader(Run own) {
-        if (own != run || leadership != null || client.state().isFinal()) {
-            return;
-        }
-        ElectionParticipants.list(client, path).whenComplete((all, error) -> {
-            if (error == null
-                    && !all.isEmpty()
-                    && all.get(0).priority() < options.priority()
-                    && all.get(0).priority() != Integer.MIN_VALUE) {
-                ElectionParticipants.ask(client, all.get(0)).whenComplete((done, failure) -> {
-                    if (failure != null) {
-                        LOG.debug("could not ask the leader to resign path={}", path, failure);
-                    }
-                });
-            }
-        });
-        schedule(REQUEST_INTERVAL_MILLIS, () -> askLeader(own));
     }
 
     private void announce() {
@@ -488,11 +432,7 @@ final class ElectionDriver {
 
     private static void leave(Run now, @Nullable HeldNode held) {
         now.withdrawn = true;
-        if (now.lockDelay != null) {
-            now.lockDelay.leave(
-                    now.leadership == null || now.leadership.taskReturned().isDone());
-            return;
-        }
+
         if (held != null) {
             held.release();
         }

@@ -13,14 +13,9 @@ final class ElectionParticipants {
 
     private ElectionParticipants() {}
 
-    /** Lists the participants in their order, the leader first. */
-    static CompletableFuture<List<Participant>> list(BatonClient client, String parent) {
-        return ParticipantInspector.listAsync(client, parent, ElectionParticipants::participantOf);
-    }
-
-    /** Lists the participants with the value that the leader has published. */
+    /** Lists the participants in their order, the leader first and with the value that it has published. */
     static CompletableFuture<List<Participant>> listWithValues(BatonClient client, String parent) {
-        return list(client, parent)
+        return ParticipantInspector.listAsync(client, parent, ElectionParticipants::participantOf)
                 .thenCombine(
                         LeaderMetadata.read(client, parent),
                         (all, published) -> all.stream()
@@ -42,12 +37,9 @@ final class ElectionParticipants {
      */
     static CompletableFuture<Optional<Participant>> askLeader(BatonClient client, String parent) {
         return ParticipantInspector.askFirstAsync(
-                client, parent, ElectionParticipants::participantOf, leader -> ask(client, leader));
-    }
-
-    /** Asks a participant to resign. */
-    static CompletableFuture<Void> ask(BatonClient client, Participant leader) {
-        return ParticipantInspector.requestRevocationAsync(client, leader.path())
-                .thenApply(stat -> null);
+                client,
+                parent,
+                ElectionParticipants::participantOf,
+                leader -> ParticipantInspector.requestRevocationAsync(client, leader.path()));
     }
 }

@@ -28,11 +28,8 @@ public final class LeaderOptions {
         }
     }
 
-    /**
-     * The host name and the process id as the id, the layout of Curator's latch, no priority, no health check and no
-     * lock delay.
-     */
-    public static final LeaderOptions DEFAULT = new LeaderOptions("", Layout.LATCH, 0, null, null, null);
+    /** The host name and the process id as the id, the layout of Curator's latch, and no health check. */
+    public static final LeaderOptions DEFAULT = new LeaderOptions("", Layout.LATCH, null, null);
 
     private static final Duration HEALTH_CHECK_TIMEOUT = Duration.ofSeconds(10);
 
@@ -41,24 +38,15 @@ public final class LeaderOptions {
 
     private final String id;
     private final Layout layout;
-    private final int priority;
     private final @Nullable Health health;
     private final @Nullable Duration revocationGrace;
-    private final @Nullable Duration lockDelay;
 
-    private LeaderOptions(
-            String id,
-            Layout layout,
-            int priority,
-            @Nullable Health health,
-            @Nullable Duration revocationGrace,
-            @Nullable Duration lockDelay) {
+    private LeaderOptions(String id, Layout layout, @Nullable Health health, @Nullable Duration revocationGrace) {
+
         this.id = id;
         this.layout = layout;
-        this.priority = priority;
         this.health = health;
         this.revocationGrace = revocationGrace;
-        this.lockDelay = lockDelay;
     }
 
     /**
@@ -67,7 +55,7 @@ public final class LeaderOptions {
      * @param id names this participant for {@link Participant#id()}, for example the name of the pod
      */
     public static LeaderOptions of(String id) {
-        return new LeaderOptions(id, Layout.LATCH, 0, null, null, null);
+        return new LeaderOptions(id, Layout.LATCH, null, null);
     }
 
     /**
@@ -75,16 +63,7 @@ public final class LeaderOptions {
      * layout.
      */
     public LeaderOptions withLayout(Layout newLayout) {
-        return new LeaderOptions(id, newLayout, priority, health, revocationGrace, lockDelay);
-    }
-
-    /**
-     * Gives this participant a priority; the default is 0. A leader gives up its leadership while a participant with a
-     * higher priority waits. The election needs Baton's clients only then, since Curator's clients do not know
-     * priorities.
-     */
-    public LeaderOptions withPriority(int newPriority) {
-        return new LeaderOptions(id, layout, newPriority, health, revocationGrace, lockDelay);
+        return new LeaderOptions(id, newLayout, health, revocationGrace);
     }
 
     /**
@@ -106,7 +85,7 @@ public final class LeaderOptions {
         RecipeUtils.positiveOrNull("interval", interval);
         RecipeUtils.positiveOrNull("timeout", timeout);
         Health newHealth = new Health(healthy, interval, timeout);
-        return new LeaderOptions(id, layout, priority, newHealth, revocationGrace, lockDelay);
+        return new LeaderOptions(id, layout, newHealth, revocationGrace);
     }
 
     /**
@@ -117,20 +96,7 @@ public final class LeaderOptions {
      */
     public LeaderOptions withRevocationGrace(Duration newGrace) {
         RecipeUtils.positiveOrNull("revocationGrace", newGrace);
-        return new LeaderOptions(id, layout, priority, health, newGrace, lockDelay);
-    }
-
-    /**
-     * Keeps the next leader waiting after the loss of a leader, whose last requests may still be under way. A leader is
-     * lost if it neither resigned nor closed its latch, or if its {@link LeaderTask} has not returned.
-     *
-     * <p>The delay begins with the next election. The longer delay of the two participants counts. All participants
-     * must set it; Curator's clients ignore it. Each leadership costs two more writes, to the znode
-     * {@code <path>-holder}.
-     */
-    public LeaderOptions withLockDelay(Duration newDelay) {
-        RecipeUtils.positiveOrNull("lockDelay", newDelay);
-        return new LeaderOptions(id, layout, priority, health, revocationGrace, newDelay);
+        return new LeaderOptions(id, layout, health, newGrace);
     }
 
     String id() {
@@ -143,10 +109,6 @@ public final class LeaderOptions {
         return layout;
     }
 
-    int priority() {
-        return priority;
-    }
-
     @Nullable
     Health health() {
         return health;
@@ -155,10 +117,5 @@ public final class LeaderOptions {
     @Nullable
     Duration revocationGrace() {
         return revocationGrace;
-    }
-
-    @Nullable
-    Duration lockDelay() {
-        return lockDelay;
     }
 }

@@ -7,8 +7,7 @@ public enum RevokedReason {
     /** The health check of {@link LeaderOptions#withHealthCheck} failed. */
     UNHEALTHY,
     /**
-     * Another client asked for the leadership: a participant with a higher priority,
-     * {@link LeaderLatch#requestRevocation}, or Curator's {@code Revoker}.
+     * Another client asked for the leadership: {@link LeaderLatch#requestRevocation} or Curator's {@code Revoker}.
      */
     PREEMPTED,
     /** The process closed its latch. */

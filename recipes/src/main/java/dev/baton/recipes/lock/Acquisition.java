@@ -42,39 +42,16 @@ final class Acquisition<T> implements ContentionDriver.Listener {
         this.whenBusy = whenBusy;
     }
 
-    /**
-     * Acquires a lock with all its options, and waits for it.
-     *
-     * @param shared whether the participant is a reader
-     */
-    static CompletableFuture<LockHandle> lock(
-            SessionMonitor monitor, ContentionSpec spec, LockOptions options, boolean shared) {
-        BatonClient client = monitor.client();
-        return options.lockDelay() == null
-                ? waiting(client, monitor, spec, options)
-                : new LockDelayWait(client, spec, options, shared)
-                        .waiting(waiting(client, monitor, spec, options.withoutLimits()));
+    /** Acquires a lock, and waits for it. */
+    static CompletableFuture<LockHandle> lock(SessionMonitor monitor, ContentionSpec spec, LockOptions options) {
+        return new Acquisition<LockHandle>(monitor.client(), spec, options, handle -> handle, null).start(monitor);
     }
 
     /** Acquires a lock if it is free, as {@link #lock}. The timeout of {@code spec} limits the wait for a server. */
     static CompletableFuture<Optional<LockHandle>> tryLock(
-            SessionMonitor monitor, ContentionSpec spec, LockOptions options, boolean shared) {
-        BatonClient client = monitor.client();
-        return options.lockDelay() == null
-                ? immediate(client, monitor, spec, options)
-                : new LockDelayWait(client, spec, options, shared)
-                        .immediate(immediate(client, monitor, spec, options.withoutLimits()));
-    }
-
-    /** Acquires a lock without a lock delay. */
-    static CompletableFuture<LockHandle> waiting(
-            BatonClient client, SessionMonitor monitor, ContentionSpec spec, LockOptions options) {
-        return new Acquisition<LockHandle>(client, spec, options, handle -> handle, null).start(monitor);
-    }
-
-    private static CompletableFuture<Optional<LockHandle>> immediate(
-            BatonClient client, SessionMonitor monitor, ContentionSpec spec, LockOptions options) {
-        return new Acquisition<>(client, spec, options, Optional::of, Optional.<LockHandle>empty()).start(monitor);
+            SessionMonitor monitor, ContentionSpec spec, LockOptions options) {
+        return new Acquisition<>(monitor.client(), spec, options, Optional::of, Optional.<LockHandle>empty())
+                .start(monitor);
     }
 
     private CompletableFuture<T> start(SessionMonitor monitor) {

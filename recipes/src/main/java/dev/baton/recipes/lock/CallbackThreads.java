@@ -1,6 +1,7 @@
 package dev.baton.recipes.lock;
 
 import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.internal.hook.BlockingLockHook;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.Followable;
 import dev.baton.recipes.internal.node.RecipeUtils;
@@ -10,11 +11,11 @@ final class CallbackThreads {
     private CallbackThreads() {}
 
     /**
-     * Throws an exception if this is the callback thread of the lock's client, which must not wait, or if a
-     * {@link LockCheck} refuses the lock.
+     * Throws an exception if this is the callback thread of the lock's client, which must not wait, or if the
+     * {@link BlockingLockHook} refuses the lock.
      */
     static void checkBlockingCall(FencedLock lock) {
-        LockChecks.run(lock);
+        BlockingLockHook.run(lock.path());
         if (lock instanceof Mutex mutex) {
             RecipeUtils.refuseOnCallbackThread(mutex.client());
         } else if (lock instanceof DistributedReadWriteLock.Side side) {

@@ -153,13 +153,10 @@ public final class CohortLock implements FencedLock {
                 || !handle.isHeld();
     }
 
-    /**
-     * Executes a step. One thread at a time executes the steps of all members, so they do not belong to the task of
-     * that thread.
-     */
+    /** Executes a step. One thread at a time executes the steps of all members. */
     private void post(Runnable step) {
         inbox.publish(step);
-        CurrentTaskId.runWithoutTask(inbox::deliver);
+        inbox.deliver();
     }
 
     private void execute() {
@@ -219,7 +216,7 @@ public final class CohortLock implements FencedLock {
             machine.leave(member, outputs);
             return;
         }
-        LockHandle own = new ReentrantHandle(handle, () -> post(() -> leave(member)));
+        LockHandle own = new CohortHandle(handle, () -> post(() -> leave(member)));
         if (!who.result().complete(own)) {
             own.release();
         }

@@ -32,9 +32,6 @@ import java.util.concurrent.CompletableFuture;
  * <p>The znodes are those of Curator's {@code InterProcessReadWriteLock}, so clients of both kinds exclude each other.
  * Below the lock's path each participant has an ephemeral znode, {@code _c_<uuid>-__READ__<number>} or
  * {@code _c_<uuid>-__WRIT__<number>}.
- *
- * <p>With {@link LockOptions#withLockDelay} the lock stays closed for a time after the loss of a writer, for readers
- * and writers.
  */
 public final class DistributedReadWriteLock {
     private final BatonClient client;
@@ -117,7 +114,7 @@ public final class DistributedReadWriteLock {
                         path, AdmissionRule.READER_LABEL, AdmissionRule.readerBehind(place), true, timeout)
                 .withReplaced(place)
                 .withData(options.ownerForCurrentThread()::encode);
-        CompletableFuture<LockHandle> reader = Acquisition.waiting(client, monitor, spec, options);
+        CompletableFuture<LockHandle> reader = Acquisition.lock(monitor, spec, options);
         reader.thenRun(writer::release);
         return reader;
     }
@@ -205,7 +202,7 @@ public final class DistributedReadWriteLock {
         }
 
         private CompletableFuture<LockHandle> contend(Duration timeout) {
-            return Acquisition.lock(monitor, contentionSpec(true, timeout), options, this == readers);
+            return Acquisition.lock(monitor, contentionSpec(true, timeout), options);
         }
 
         @Override
@@ -217,7 +214,7 @@ public final class DistributedReadWriteLock {
 
         private CompletableFuture<Optional<LockHandle>> tryOnce() {
             ContentionSpec spec = contentionSpec(false, client.sessionTimeout());
-            return Acquisition.tryLock(monitor, spec, options, this == readers);
+            return Acquisition.tryLock(monitor, spec, options);
         }
 
         private ContentionSpec contentionSpec(boolean waits, Duration timeout) {

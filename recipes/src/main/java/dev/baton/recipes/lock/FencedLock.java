@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
  * }</pre>
  *
  * <p>{@link #withLock} keeps the handle for you. An interrupted blocking call leaves no lock behind. Locks are
- * thread-safe. They are not reentrant, see {@link #reentrant()}.
+ * thread-safe. They are not reentrant, see {@link #asJavaLock()}.
  */
 public interface FencedLock {
     /** Returns the path of the lock. */
@@ -77,7 +77,7 @@ public interface FencedLock {
     @CheckReturnValue
     default LockHandle lock(Duration timeout) throws InterruptedException {
         CallbackThreads.checkBlockingCall(this);
-        return RecipeUtils.await(CurrentTaskId.callForThisThread(() -> lockAsync(timeout)), LockHandle::release);
+        return RecipeUtils.await(lockAsync(timeout), LockHandle::release);
     }
 
     /**
@@ -92,8 +92,7 @@ public interface FencedLock {
     @CheckReturnValue
     default Optional<LockHandle> tryLock() throws InterruptedException {
         CallbackThreads.checkBlockingCall(this);
-        return RecipeUtils.await(
-                CurrentTaskId.callForThisThread(this::tryLockAsync), handle -> handle.ifPresent(LockHandle::release));
+        return RecipeUtils.await(tryLockAsync(), handle -> handle.ifPresent(LockHandle::release));
     }
 
     /**
@@ -128,22 +127,6 @@ public interface FencedLock {
         try (LockHandle handle = lock(timeout)) {
             return handle.run(task);
         }
-    }
-
-    /** Returns a reentrant view of this lock: an owner that holds the lock acquires it again at once. */
-    default ReentrantFencedLock reentrant() {
-        return reentrant(Integer.MAX_VALUE);
-    }
-
-    /**
-     * Returns a reentrant view of this lock with a limit, which reveals endless recursion and handles that are never
-     * released.
-     *
-     * @param holdsMax how many handles an owner can have at a time, including those that it waits for; at least 1.
-     *     Further acquisitions fail with {@link ReentryExceededException}
-     */
-    default ReentrantFencedLock reentrant(int holdsMax) {
-        return new ReentrantFencedLock(this, holdsMax);
     }
 
     /**

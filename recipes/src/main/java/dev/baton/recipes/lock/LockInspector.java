@@ -5,52 +5,30 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.ClientHooks;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.node.SerialExecutor;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
-import dev.baton.recipes.internal.statemachine.WaitForGraph;
 import dev.baton.wire.path.ZnodePath;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
- * Shows the holders and the waiting participants of all locks below some paths, and finds deadlocks among them. It is
- * for operators and tools: it is no participant, and changes locks only with {@link #requestRevocation} and
- * {@link #forceUnlock}. Thread-safe, and has nothing to close.
+ * Shows the holders and the waiting participants of all locks below some paths. It is for operators and tools: it is no
+ * participant, and changes locks only with {@link #forceUnlock}. Thread-safe, and has nothing to close.
  *
  * <p>It sees mutexes and read-write locks of Baton's, Curator's and kazoo's clients. Of a semaphore it sees the queue,
  * not the permits. The results are as the connected server knows them, which can be a little behind the leader.
- *
- * <p><b>Deadlocks.</b> In a deadlock, tasks wait for each other in a cycle. Two participants belong to one task if
- * they have the same session and the same {@link LockOwner#taskId()}. That is a thread which waits in a blocking call
- * of a lock, or an id from {@link LockOwner#withTaskId}.
- *
- * <ul>
- *   <li>The inspector reads the locks twice. It reports a cycle only if all its participants held or waited during the
- *       whole time in between. If all tasks have an id from the application, this proves a deadlock, which only a
- *       timeout, a loss or a revocation ends.
- *   <li>For a thread the inspector assumes that the thread itself releases its locks. The report can be wrong if the
- *       thread has passed a handle to another thread, see {@link Deadlock#isConfirmed()}.
- *   <li>The inspector cannot find deadlocks with clients of another kind, with tasks that use two clients, and with
- *       permits. It also cannot find those with asynchronous acquisitions without a task id, and with members of a
- *       {@link CohortLock}.
- * </ul>
  */
 public final class LockInspector {
     private static final int BATCH_MAX = 256;
@@ -73,9 +51,6 @@ public final class LockInspector {
             waiters = List.copyOf(waiters);
         }
     }
-
-    /** The task that a participant belongs to. */
-    private record Task(long sessionId, String taskId) {}
 
     private LockInspector(BatonClient client, List<String> roots) {
         this.client = ClientHooks.onEventLoop(client);
@@ -117,53 +92,12 @@ public final class LockInspector {
     }
 
     /**
-     * Returns the deadlocks among these locks. Of several deadlocks that share a task, the result contains one. Fails
-     * as {@link #locksAsync()}.
-     */
-    @CheckReturnValue
-    public CompletableFuture<List<Deadlock>> deadlocksAsync() {
-        return callbacks.unwrappedResult(new LockScan(client, roots).begin().thenCompose(first -> {
-            Set<String> suspects = findCycles(first).stream()
-                    .flatMap(deadlock -> deadlock.tasks().stream())
-                    .map(task -> ZnodePath.parent(task.waiter().path()))
-                    .collect(Collectors.toSet());
-            return suspects.isEmpty()
-                    ? CompletableFuture.completedFuture(List.of())
-                    : new LockScan(client, suspects).begin().thenApply(second -> confirmed(first, second));
-        }));
-    }
-
-    /** Returns the deadlocks among these locks, as {@link #deadlocksAsync()}. */
-    public List<Deadlock> deadlocks() throws InterruptedException {
-        return RecipeUtils.await(client, () -> deadlocksAsync());
-    }
-
-    /**
-     * Asks the {@linkplain Deadlock#victim() victim} of a deadlock to release its lock, see
-     * {@link LockHandle#revocationRequested()}. A thread that waits for another lock does not notice the request. So
-     * the lock needs {@link LockOptions#withRevocationGrace}, or another thread that releases the handle.
-     *
-     * @return the victim
-     * @throws NoNodeException if the victim has released the lock already
-     */
-    public LockParticipant requestRevocation(Deadlock deadlock) throws InterruptedException {
-        return RecipeUtils.await(client, () -> requestRevocationAsync(deadlock));
-    }
-
-    /** Asks the victim of a deadlock to release its lock, as {@link #requestRevocation}. */
-    @CheckReturnValue
-    public CompletableFuture<LockParticipant> requestRevocationAsync(Deadlock deadlock) {
-        return callbacks.result(LockParticipants.revoke(client, deadlock.victim()));
-    }
-
-    /**
      * Takes the lock from a holder that does not react to a request for revocation. The client deletes the holder's
      * znode, and the ensemble admits the next participant at once. Use it as the last resort.
      *
      * <p><b>The holder can still be at work.</b> It loses the lock with {@link LostReason#NODE_DELETED} when the
      * server's event reaches it. A process that hangs notices nothing, and continues beside the next holder later. Only
-     * resources that check the fencing token are safe from it, see {@link dev.baton.recipes.FencedLease}. With
-     * {@link LockOptions#withLockDelay} the lock stays closed for that time first.
+     * resources that check the fencing token are safe from it, see {@link dev.baton.recipes.FencedLease}.
      *
      * @param holder a participant from this inspector, or from {@code participants()} of a lock or semaphore. The call
      *     has no effect on later holders, even if the same process holds the lock again. A waiting participant loses
@@ -178,51 +112,6 @@ public final class LockInspector {
     @CheckReturnValue
     public CompletableFuture<Boolean> forceUnlockAsync(LockParticipant holder) {
         return callbacks.unwrappedResult(LockParticipants.remove(client, holder));
-    }
-
-    /** Returns the cycles in one reading, which need not be deadlocks, see {@link #confirmed}. */
-    static List<Deadlock> findCycles(List<LockStatus> locks) {
-        List<WaitForGraph.LockQueue<LockParticipant>> queues = locks.stream()
-                .map(lock -> new WaitForGraph.LockQueue<>(lock.holders(), lock.waiters()))
-                .toList();
-        return WaitForGraph.cycles(queues, LockInspector::taskOf).stream()
-                .map(cycle -> new Deadlock(cycle.stream()
-                        .map(link -> new Deadlock.Task(link.holds(), link.waits()))
-                        .toList()))
-                .toList();
-    }
-
-    private static Optional<Object> taskOf(LockParticipant participant) {
-        return participant
-                .owner()
-                .filter(owner -> !owner.taskId().isEmpty())
-                .map(owner -> new Task(participant.sessionId(), owner.taskId()));
-    }
-
-    /**
-     * Returns the deadlocks that two readings prove. The client reads the locks at different times, so one reading can
-     * combine waits that never existed together. But a participant that holds or waits in both readings did so during
-     * the whole time in between. So a cycle of such participants existed between the readings, and it does not end by
-     * itself.
-     *
-     * @param second began after the end of the first reading; contains the same locks or some of them
-     */
-    static List<Deadlock> confirmed(List<LockStatus> first, List<LockStatus> second) {
-        Set<Long> held = new HashSet<>();
-        Set<Long> waiting = new HashSet<>();
-        for (LockStatus lock : first) {
-            lock.holders().forEach(one -> held.add(one.fencingToken()));
-            lock.waiters().forEach(one -> waiting.add(one.fencingToken()));
-        }
-        return findCycles(second.stream()
-                .map(lock -> new LockStatus(lock.path(), kept(lock.holders(), held), kept(lock.waiters(), waiting)))
-                .toList());
-    }
-
-    private static List<LockParticipant> kept(List<LockParticipant> participants, Set<Long> tokens) {
-        return participants.stream()
-                .filter(one -> tokens.contains(one.fencingToken()))
-                .toList();
     }
 
     /** Reads the locks below some paths, with a limited number of requests at a time. */

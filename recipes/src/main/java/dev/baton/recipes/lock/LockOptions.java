@@ -42,7 +42,7 @@ public final class LockOptions {
         }
     }
 
-    /** No limits, no health check, no lock delay, and an owner without names. */
+    /** No limits, no health check, and an owner without names. */
     public static final LockOptions DEFAULT = new LockOptions(new Values());
 
     private static final Duration HEALTH_CHECK_TIMEOUT = Duration.ofSeconds(10);
@@ -55,7 +55,6 @@ public final class LockOptions {
         private Layout layout = Layout.CURATOR;
         private @Nullable Duration maxHold;
         private @Nullable Duration revocationGrace;
-        private @Nullable Duration lockDelay;
         private @Nullable BooleanSupplier healthCheck;
         private Duration healthCheckInterval = HEALTH_CHECK_TIMEOUT;
         private Duration healthCheckTimeout = HEALTH_CHECK_TIMEOUT;
@@ -68,7 +67,6 @@ public final class LockOptions {
             copy.layout = layout;
             copy.maxHold = maxHold;
             copy.revocationGrace = revocationGrace;
-            copy.lockDelay = lockDelay;
             copy.healthCheck = healthCheck;
             copy.healthCheckInterval = healthCheckInterval;
             copy.healthCheckTimeout = healthCheckTimeout;
@@ -140,15 +138,6 @@ public final class LockOptions {
         });
     }
 
-    /**
-     * Keeps the lock closed for this time after the loss of a holder, whose last requests may still be under way. In a
-     * read-write lock only lost writers count. In a semaphore the delay applies to each lost permit.
-     */
-    public LockOptions withLockDelay(Duration lockDelay) {
-        RecipeUtils.positiveOrNull("lockDelay", lockDelay);
-        return with(v -> v.lockDelay = lockDelay);
-    }
-
     /** Adds the id that logs and traces use for the work under the lock, for {@link LockOwner#trace()}. */
     public LockOptions withTrace(String trace) {
         return with(v -> {
@@ -206,11 +195,6 @@ public final class LockOptions {
         return values.revocationGrace;
     }
 
-    /** Returns how long the lock stays closed after the loss of a holder; null for no delay. */
-    public @Nullable Duration lockDelay() {
-        return values.lockDelay;
-    }
-
     /** Returns the health check; null if there is none. */
     public @Nullable BooleanSupplier healthCheck() {
         return values.healthCheck;
@@ -243,16 +227,6 @@ public final class LockOptions {
     /** Returns these options with the current trace for all later acquisitions. */
     LockOptions withCurrentTrace() {
         return values.trace == null ? this : withTrace(ownerForCurrentThread().trace());
-    }
-
-    /** Returns these options without limits, for the time until the lock delay is over. */
-    LockOptions withoutLimits() {
-        return with(v -> {
-            v.maxHold = null;
-            v.revocationGrace = null;
-            v.lockDelay = null;
-            v.healthCheck = null;
-        });
     }
 
     /** Returns these options, or throws an exception if the recipe has no choice of layouts. */

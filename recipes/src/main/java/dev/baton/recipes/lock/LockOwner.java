@@ -9,7 +9,7 @@ import java.util.Optional;
  * copy.
  *
  * <p>The participant's znode contains it as one line of text:
- * {@code baton-owner/1 service=... instance=... host=... pid=... thread=... work=... trace=...}. Blanks and {@code %}
+ * {@code baton-owner/1 service=... instance=... host=... pid=... thread=... trace=...}. Blanks and {@code %}
  * in the values are escaped as in a URL. A request for revocation by Baton is appended to the line. A request by
  * Curator replaces the line, and the owner is unknown from then on.
  */
@@ -17,19 +17,15 @@ public final class LockOwner {
     private static final String MARK = "baton-owner/1";
     private static final int CHARS_MAX = 256;
 
-    /** The prefix of a task id that is a thread, not a name from the application. */
-    static final String THREAD_MARK = "thread#";
-
     /** An owner without names. */
-    public static final LockOwner UNNAMED = new LockOwner("", "", "", 0, "", "", "");
+    public static final LockOwner UNNAMED = new LockOwner("", "", "", 0, "", "");
 
     private final Values values;
 
-    private record Values(
-            String service, String instance, String host, long pid, String thread, String taskId, String trace) {}
+    private record Values(String service, String instance, String host, long pid, String thread, String trace) {}
 
-    LockOwner(String service, String instance, String host, long pid, String thread, String taskId, String trace) {
-        this.values = new Values(service, instance, host, pid, thread, taskId, trace);
+    LockOwner(String service, String instance, String host, long pid, String thread, String trace) {
+        this.values = new Values(service, instance, host, pid, thread, trace);
     }
 
     /**
@@ -39,35 +35,14 @@ public final class LockOwner {
      * @param instance the name of this instance, for example of its pod
      */
     public static LockOwner of(String service, String instance) {
-        return new LockOwner(service, instance, "", 0, "", "", "");
-    }
-
-    /**
-     * Names the task that acquires the locks. {@link LockInspector#deadlocks()} needs it to find deadlocks of
-     * asynchronous code, in which no thread waits for a lock.
-     *
-     * <p>The task must not release a lock while it waits for another one. So each job or request needs its own id: one
-     * id for a whole process makes the inspector report deadlocks that do not exist.
-     *
-     * @param taskId for example {@code job-17}; at most 256 characters, and not beginning with {@code thread#}
-     */
-    public LockOwner withTaskId(String taskId) {
-        if (taskId.length() > CHARS_MAX) {
-            throw new IllegalArgumentException("taskId has " + taskId.length() + " characters; it must have at most "
-                    + CHARS_MAX + ": '" + taskId + "'");
-        }
-        if (taskId.startsWith(THREAD_MARK)) {
-            throw new IllegalArgumentException(
-                    "taskId is '" + taskId + "'; it must not begin with " + THREAD_MARK + ", which marks a thread");
-        }
-        return new LockOwner(service(), instance(), host(), pid(), thread(), taskId, trace());
+        return new LockOwner(service, instance, "", 0, "", "");
     }
 
     /**
      * Adds the id that logs and traces use for the work under the lock. The znode contains its first 256 characters.
      */
     public LockOwner withTrace(String trace) {
-        return new LockOwner(service(), instance(), host(), pid(), thread(), taskId(), trace);
+        return new LockOwner(service(), instance(), host(), pid(), thread(), trace);
     }
 
     /** Returns the name of the application; empty if unknown. */
@@ -95,14 +70,6 @@ public final class LockOwner {
         return values.thread;
     }
 
-    /**
-     * Returns the task that the lock belongs to. This is the id from {@link #withTaskId}, or {@code thread#} and the
-     * thread's number if a thread waits for the lock; otherwise it is empty.
-     */
-    public String taskId() {
-        return values.taskId;
-    }
-
     /** Returns the id that logs and traces use for the work under the lock; empty if unknown. */
     public String trace() {
         return values.trace;
@@ -116,14 +83,13 @@ public final class LockOwner {
                 HostName.hostName(),
                 ProcessHandle.current().pid(),
                 Thread.currentThread().getName(),
-                taskId().isEmpty() ? CurrentTaskId.get() : taskId(),
                 trace());
     }
 
     /** Returns the data of the participant's znode. */
     public byte[] encode() {
         String text = MARK + " service=" + escaped(service()) + " instance=" + escaped(instance()) + " host="
-                + escaped(host()) + " pid=" + pid() + " thread=" + escaped(thread()) + " work=" + escaped(taskId())
+                + escaped(host()) + " pid=" + pid() + " thread=" + escaped(thread())
                 + (trace().isEmpty() ? "" : " trace=" + escaped(trace()));
         return text.getBytes(StandardCharsets.UTF_8);
     }
@@ -138,7 +104,6 @@ public final class LockOwner {
         String instance = "";
         String host = "";
         String thread = "";
-        String work = "";
         String trace = "";
         long pid = 0;
         for (String field : text.substring(MARK.length() + 1).split(" ", -1)) {
@@ -149,15 +114,14 @@ public final class LockOwner {
                 case "instance" -> instance = value;
                 case "host" -> host = value;
                 case "thread" -> thread = value;
-                case "work" -> work = value;
                 case "trace" -> trace = value;
                 case "pid" -> pid = numberOf(value);
                 default -> {
-                    // a field of a later version, or a request for revocation
+                    // a field of another version, or a request for revocation
                 }
             }
         }
-        return Optional.of(new LockOwner(service, instance, host, pid, thread, work, trace));
+        return Optional.of(new LockOwner(service, instance, host, pid, thread, trace));
     }
 
     private static long numberOf(String text) {

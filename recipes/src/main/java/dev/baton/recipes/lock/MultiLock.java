@@ -122,7 +122,6 @@ public final class MultiLock implements FencedLock {
         private final @Nullable T whenBusy;
         private final CompletableFuture<T> result = new CompletableFuture<>();
         private final SerialExecutor serial = new SerialExecutor();
-        private final String taskId = CurrentTaskId.get();
 
         // only tasks of serial use these
         private final List<LockHandle> acquired = new ArrayList<>();
@@ -152,7 +151,7 @@ public final class MultiLock implements FencedLock {
                 return;
             }
             try {
-                Pending pending = CurrentTaskId.callFor(taskId, () -> step.acquire(locks.get(acquired.size())));
+                Pending pending = step.acquire(locks.get(acquired.size()));
                 current = pending.acquisition();
                 pending.result().whenComplete((handle, error) -> serial.execute(() -> answered(handle, error)));
             } catch (RuntimeException e) {

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * {@link LockHandle} that you acquire, see {@link FencedLock}.
  *
  * <p>The lock is fair: participants hold it in the order in which they reached the ensemble. It is not reentrant, see
- * {@link #reentrant()}. A mutex is thread-safe and has nothing to close. One object can have any number of acquisitions
+ * {@link #asJavaLock()}. A mutex is thread-safe and has nothing to close. One object can have any number of acquisitions
  * at a time.
  *
  * <p>While an acquisition waits, the following can happen:
@@ -45,10 +45,6 @@ import java.util.concurrent.CompletableFuture;
  * the lock's path each participant has an ephemeral znode {@code _c_<uuid>-lock-<number>}. The lowest number holds the
  * lock. The client creates the lock's path as a container, or as a persistent znode if the server has no containers.
  * {@link LockOptions.Layout#KAZOO} shares the lock with kazoo's clients instead.
- *
- * <p>With {@link LockOptions#withLockDelay} the lock stays closed for a time after the loss of a holder. The next
- * participant waits and keeps its place, and {@link #tryLock()} returns an empty result. The persistent znode
- * {@code <path>-holder} names the latest holder. Curator's clients ignore the delay.
  */
 public final class Mutex implements FencedLock {
     private final BatonClient client;
@@ -104,7 +100,7 @@ public final class Mutex implements FencedLock {
     }
 
     private CompletableFuture<LockHandle> contend(Duration timeout) {
-        return Acquisition.lock(monitor, contentionSpec(true, timeout), options, false);
+        return Acquisition.lock(monitor, contentionSpec(true, timeout), options);
     }
 
     @Override
@@ -116,7 +112,7 @@ public final class Mutex implements FencedLock {
     }
 
     private CompletableFuture<Optional<LockHandle>> tryOnce() {
-        return Acquisition.tryLock(monitor, contentionSpec(false, client.sessionTimeout()), options, false);
+        return Acquisition.tryLock(monitor, contentionSpec(false, client.sessionTimeout()), options);
     }
 
     /**
@@ -149,7 +145,7 @@ public final class Mutex implements FencedLock {
 
     private CompletableFuture<LockHandle> continueWith(ContentionSpec.ExistingNode existing, Duration timeout) {
         ContentionSpec spec = contentionSpec(false, timeout).withExisting(existing);
-        return Acquisition.lock(monitor, spec, options, false);
+        return Acquisition.lock(monitor, spec, options);
     }
 
     /** Returns the holder and then the waiting participants in their order, as the connected server knows them. */

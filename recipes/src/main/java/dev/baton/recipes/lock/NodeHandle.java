@@ -29,7 +29,6 @@ final class NodeHandle implements LockHandle, Followable<LockState> {
 
     private final HeldNode held;
     private final CompletableFuture<LostReason> lost;
-    private volatile Runnable beforeRelease = () -> {};
 
     NodeHandle(HeldNode held) {
         this.held = held;
@@ -71,12 +70,6 @@ final class NodeHandle implements LockHandle, Followable<LockState> {
         whenOver(checker::stop);
     }
 
-    /** Sets an action that runs at a release, before the client deletes the znode. */
-    NodeHandle beforeRelease(Runnable action) {
-        beforeRelease = action;
-        return this;
-    }
-
     private void giveUpAfter(Duration wait, NodeLossReason reason) {
         ScheduledFuture<?> timer = RecipeTimer.after(wait, () -> held.giveUp(reason));
         whenOver(() -> timer.cancel(false));
@@ -88,10 +81,6 @@ final class NodeHandle implements LockHandle, Followable<LockState> {
                 action.run();
             }
         });
-    }
-
-    HeldNode held() {
-        return held;
     }
 
     @Override
@@ -165,9 +154,7 @@ final class NodeHandle implements LockHandle, Followable<LockState> {
 
     @Override
     public void release() {
-        if (state() == LockState.HELD || state() == LockState.SUSPENDED) {
-            beforeRelease.run();
-        }
+
         held.release();
     }
 

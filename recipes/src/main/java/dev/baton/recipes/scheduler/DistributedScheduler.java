@@ -15,7 +15,7 @@ import java.time.InstantSource;
  *   <li><b>The clocks of instances differ:</b> the instance with the fastest clock runs the job.
  *   <li><b>The session is lost, or another client deletes the lock's znode during a run:</b> the scheduler interrupts
  *       the task. It does so before another instance can run the job. That instance records
- *       {@link JobOutcome#ABANDONED}, and repeats the run if {@link JobSpec#withRerunAbandoned} says so.
+ *       {@link JobOutcome#ABANDONED}, and does not repeat the run.
  *   <li><b>The connection breaks:</b> a run continues while this instance can prove that it holds the lock. No run
  *       starts.
  *   <li><b>A request has an unknown outcome:</b> the scheduler reads the state of the job to find out.

@@ -36,6 +36,11 @@ public final class ScheduledJob implements AutoCloseable {
     private static final Logger LOG = SafeLogger.of(ScheduledJob.class);
     private static final Duration RETRY = Duration.ofMillis(250);
 
+    /** The delay after which {@link MisfirePolicy#SKIP} skips a time. */
+    private static final Duration MISFIRE_THRESHOLD = Duration.ofMinutes(1);
+
+    private static final int HISTORY_MAX = 50;
+
     private final BatonClient client;
     private final Callbacks callbacks;
     private final String path;
@@ -68,11 +73,7 @@ public final class ScheduledJob implements AutoCloseable {
         this.mutex = Mutex.on(this.client, path + "/lock", owner);
         this.machine = new JobMachine(
                 spec.cron()::nextAfter,
-                new JobMachine.Rules(
-                        misfireOf(spec.misfire()),
-                        spec.misfireThreshold().toMillis(),
-                        spec.rerunAbandoned(),
-                        spec.historyMax()),
+                new JobMachine.Rules(misfireOf(spec.misfire()), MISFIRE_THRESHOLD.toMillis(), HISTORY_MAX),
                 instance);
     }
 
@@ -104,7 +105,7 @@ public final class ScheduledJob implements AutoCloseable {
     }
 
     /**
-     * Returns the runs of the job on all instances: first the current run, if there is one, and then the latest ones.
+     * Returns the runs of the job on all instances: first the current run, if there is one, and then the latest 50.
      * The result includes everything that any instance has recorded before this call.
      */
     public List<JobRun> history() throws InterruptedException {

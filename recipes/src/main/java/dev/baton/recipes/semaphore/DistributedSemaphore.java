@@ -60,7 +60,6 @@ public final class DistributedSemaphore implements AutoCloseable {
     private final SessionMonitor monitor;
     private final ActiveAcquisitions activeAcquisitions = new ActiveAcquisitions();
     private final @Nullable LimitNode limitNode;
-    private final @Nullable LostPermits lostPermits;
 
     private DistributedSemaphore(
             BatonClient client, String path, int permitsMax, @Nullable LimitNode node, LockOptions options) {
@@ -71,11 +70,7 @@ public final class DistributedSemaphore implements AutoCloseable {
         this.permitsMax = permitsMax;
         this.limitNode = node;
         this.options = options;
-        Duration grace = options.lockDelay();
-        this.lostPermits =
-                grace == null ? null : new LostPermits(this.client, path, leases, grace, limit()::holdersMax);
-        // without a task id: the acquisition releases its place in the queue by itself, so it causes no deadlock
-        LockOptions inQueue = LockOptions.DEFAULT.withOwner(options.owner().withTaskId(""));
+        LockOptions inQueue = LockOptions.DEFAULT.withOwner(options.owner());
         this.queue = Mutex.on(this.client, ZnodePath.child(path, "locks"), inQueue.withTrace(traceInQueue::get));
         this.monitor = new SessionMonitor(client, leases);
     }
@@ -95,8 +90,7 @@ public final class DistributedSemaphore implements AutoCloseable {
      * Returns a semaphore with a constant limit and with options, which apply to the permits of each acquisition. Sends
      * no request.
      *
-     * @param options {@link LockOptions#withLockDelay} delays only the lost permits; all clients must set it, and
-     *     Curator's clients ignore it. The semaphore does not use the layout and the listener
+     * @param options the semaphore does not use the layout and the listener
      */
     @CheckReturnValue
     public static DistributedSemaphore on(BatonClient client, String path, int permitsMax, LockOptions options) {
@@ -341,12 +335,6 @@ public final class DistributedSemaphore implements AutoCloseable {
     private AdmissionRule.Limit limit() {
         LimitNode node = limitNode;
         return node == null ? () -> permitsMax : node::grantable;
-    }
-
-    /** Returns null if there is no lock delay. */
-    @Nullable
-    LostPermits lostPermits() {
-        return lostPermits;
     }
 
     @Override

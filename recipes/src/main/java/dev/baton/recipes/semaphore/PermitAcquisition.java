@@ -193,9 +193,6 @@ final class PermitAcquisition {
         private final List<ContentionDriver> drivers = new ArrayList<>();
         private final List<HeldNode> helds = new ArrayList<>();
 
-        /** Completes when the permits of this turn are returned. */
-        private final CompletableFuture<Void> permitsReturned = new CompletableFuture<>();
-
         Turn(LockHandle place) {
             this.place = place;
         }
@@ -234,34 +231,9 @@ final class PermitAcquisition {
             if (all == null) {
                 held.lost().thenAccept(this::lost);
             } else {
-                hand(all, held);
+                end(Optional.of(new Permits(all, semaphore)), null);
             }
             return true;
-        }
-
-        /** Completes the acquisition when all permits are admitted, after the delay for lost permits. */
-        private void hand(List<HeldNode> all, HeldNode last) {
-            LostPermits lost = semaphore.lostPermits();
-            if (lost == null) {
-                end(Optional.of(new Permits(all, semaphore)), null);
-                return;
-            }
-            last.lost().thenAccept(this::lost);
-            CompletableFuture<Boolean> open = lost.open(all, waits);
-            RecipeUtils.onTimeout(
-                    open,
-                    left(),
-                    () -> fail(timedOut("admitted, but the lock delay of lost permits is not over; " + want())));
-            permitsReturned.thenRun(() -> open.cancel(false));
-            open.whenComplete((free, error) -> {
-                if (error != null && isCurrent(this)) {
-                    fail(error);
-                } else if (error == null && !free && isCurrent(this)) {
-                    end(Optional.empty(), null);
-                } else if (!isCurrent(this) || !end(Optional.of(new Permits(all, semaphore)), null)) {
-                    lost.deleteMarks(all);
-                }
-            });
         }
 
         @Override
@@ -282,7 +254,6 @@ final class PermitAcquisition {
         }
 
         void returnPermits() {
-            permitsReturned.complete(null);
             List<HeldNode> granted;
             List<ContentionDriver> unwanted;
             synchronized (PermitAcquisition.this) {
@@ -301,15 +272,14 @@ final class PermitAcquisition {
     }
 
     /**
-     * Ends the acquisition, leaves the queue, and returns the permits unless the caller receives them. The result is
-     * false if it was over before.
+     * Ends the acquisition, leaves the queue, and returns the permits unless the caller receives them.
      */
-    private boolean end(Optional<Permits> permits, @Nullable Throwable error) {
+    private void end(Optional<Permits> permits, @Nullable Throwable error) {
         CompletableFuture<?> queue;
         Turn last;
         synchronized (this) {
             if (over) {
-                return false;
+                return;
             }
             over = true;
             queue = queueing;
@@ -328,7 +298,6 @@ final class PermitAcquisition {
         } else {
             outcome.completeExceptionally(error);
         }
-        return true;
     }
 
     private Throwable errorOf(NotAdmittedReason reason, @Nullable Throwable cause) {

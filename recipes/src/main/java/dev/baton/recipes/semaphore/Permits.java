@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -39,7 +38,6 @@ public final class Permits implements FencedLease, AutoCloseable {
 
     private final List<HeldNode> helds;
     private final Callbacks callbacks;
-    private final @Nullable LostPermits ifLost;
     private final CompletableFuture<LostReason> lost = new CompletableFuture<>();
     private final CompletableFuture<Void> revocation = new CompletableFuture<>();
     private final CompletableFuture<LockState> last = new CompletableFuture<>();
@@ -51,7 +49,6 @@ public final class Permits implements FencedLease, AutoCloseable {
     Permits(List<HeldNode> helds, DistributedSemaphore semaphore) {
         this.helds = helds;
         this.callbacks = helds.get(0).callbacks();
-        this.ifLost = semaphore.lostPermits();
         LockOptions options = semaphore.options();
         Duration maxHold = options.maxHold();
         Duration grace = options.revocationGrace();
@@ -214,11 +211,7 @@ public final class Permits implements FencedLease, AutoCloseable {
 
     /** Releases all permits. Returns at once; the client removes the znodes in the background. */
     public void release() {
-        // the state is up to date; futures and listeners learn of a loss later
-        LockState now = state();
-        if (ifLost != null && (now == LockState.HELD || now == LockState.SUSPENDED)) {
-            ifLost.deleteMarks(helds);
-        }
+
         helds.forEach(HeldNode::release);
     }
 

@@ -3,6 +3,7 @@ package dev.baton.recipes.atomic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -17,7 +18,7 @@ class GcraTest {
     private static final long HOUR = 3_600 * SECOND;
     private static final int BURST = 10;
     private static final DistributedRateLimiter.Rate RATE =
-            DistributedRateLimiter.Rate.perSecond(10).withBurst(BURST).withBatchSize(1);
+            DistributedRateLimiter.Rate.of(BURST, Duration.ofMillis(100L * BURST));
 
     /** The leader's time of day is this value plus the offset. */
     private long nowMicros = 1_700_000_000 * SECOND;

@@ -97,7 +97,6 @@ class RolloutProgressTest {
             List<Audience> audiences = List.of(Audience.percent(30), Audience.percent(60), Audience.ALL);
             RolloutMachine machine = RolloutPlan.of(Duration.ofMinutes(1), audiences.toArray(Audience[]::new))
                     .withAppliedFraction(fraction)
-                    .withFailuresMax(1)
                     .newMachine();
             RolloutProgress progress = new RolloutProgress(PATH);
             Map<String, Boolean> answers = new HashMap<>();
@@ -140,7 +139,7 @@ class RolloutProgressTest {
                     assertThat((double) applied)
                             .as("seed %d", seed)
                             .isGreaterThanOrEqualTo(fraction * seen.size() - 1e-6);
-                    assertThat(failed.size()).as("seed %d", seed).isLessThanOrEqualTo(1);
+                    assertThat(failed).as("seed %d", seed).isEmpty();
                 }
             }
             promoted += acts.contains(Act.PROMOTE) ? 1 : 0;

@@ -52,7 +52,10 @@ class LeaderLatchTest {
     void theDefaultIdNamesTheProcess() {
         String pid = ":" + ProcessHandle.current().pid();
         assertThat(LeaderOptions.DEFAULT.id()).endsWith(pid);
-        assertThat(LeaderOptions.DEFAULT.withPriority(1).id()).endsWith(pid);
+        assertThat(LeaderOptions.DEFAULT
+                        .withLayout(LeaderOptions.Layout.SELECTOR)
+                        .id())
+                .endsWith(pid);
         assertThat(LeaderOptions.of("pod-7").id()).isEqualTo("pod-7");
     }
 
@@ -60,6 +63,5 @@ class LeaderLatchTest {
     void optionsRejectDurationsThatAreNotPositive() {
         LeaderOptions options = LeaderOptions.of("one");
         assertThatThrownBy(() -> options.withRevocationGrace(Duration.ZERO)).hasMessageContaining("revocationGrace");
-        assertThatThrownBy(() -> options.withLockDelay(Duration.ofMillis(-1))).hasMessageContaining("lockDelay");
     }
 }

@@ -1,7 +1,6 @@
 package dev.baton.recipes.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.internal.node.SilentServer;
@@ -10,11 +9,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class CohortLockTest {
@@ -49,21 +45,6 @@ class CohortLockTest {
         assertThat(asked).hasSize(1);
         acquisition.completeExceptionally(new IllegalStateException("on purpose"));
         assertThat(patient).failsWithin(Duration.ofSeconds(60));
-    }
-
-    /** Callbacks of a member run on any member's thread, and can acquire locks for other tasks. */
-    @Test
-    void aCallbackOfAMemberHasNoTaskId() throws InterruptedException {
-        CohortLock cohort = CohortLock.of(noted, 1);
-        BlockingQueue<String> works = new LinkedBlockingQueue<>();
-        whenAsked = () -> {
-            CompletableFuture.runAsync(() -> cohort.lockAsync(Duration.ofSeconds(1))
-                            .whenComplete((handle, error) -> works.add(CurrentTaskId.get())))
-                    .join();
-            acquisition.completeExceptionally(new IllegalStateException("on purpose"));
-        };
-        assertThatThrownBy(() -> cohort.lock(Duration.ofSeconds(1))).hasMessage("on purpose");
-        assertThat(works.poll(60, TimeUnit.SECONDS)).isEmpty();
     }
 
     /** The trace is user code. The other members must not wait for an acquisition that has failed. */

@@ -1,7 +1,6 @@
 package dev.baton.recipes.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.recipes.internal.contention.ParticipantInspector;
@@ -12,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class LockOwnerTest {
     private static final LockOwner OWNER =
-            new LockOwner("bil ling%", "pod-7", "ma chine", 17, "main thread", "job 17", "trace 1%");
+            new LockOwner("bil ling%", "pod-7", "ma chine", 17, "main thread", "trace 1%");
 
     @Test
     void anOwnerNamesItsHostAndProcess() {
@@ -29,16 +28,19 @@ class LockOwnerTest {
     void theDataCanBeReadAgain() {
         assertThat(LockOwner.decode(OWNER.encode())).contains(OWNER);
         assertThat(LockOwner.decode(bytes("baton-owner/1 service=a pid=x unknown=b thread=c")))
-                .contains(new LockOwner("a", "", "", 0, "c", "", ""));
+                .contains(new LockOwner("a", "", "", 0, "c", ""));
         assertThat(LockOwner.decode(bytes("192.0.2.1"))).isEmpty();
     }
 
     @Test
-    void anOwnerWithoutATraceHasTheOldFormat() {
-        String text = "baton-owner/1 service=a instance= host=h pid=5 thread=t work=w";
-        LockOwner owner = new LockOwner("a", "", "h", 5, "t", "w", "");
+    void anOwnerWithoutATraceHasNoFieldForIt() {
+        String text = "baton-owner/1 service=a instance= host=h pid=5 thread=t";
+        LockOwner owner = new LockOwner("a", "", "h", 5, "t", "");
         assertThat(owner.encode()).asString(StandardCharsets.UTF_8).isEqualTo(text);
         assertThat(LockOwner.decode(bytes(text))).contains(owner);
+        assertThat(LockOwner.decode(bytes(text + " work=thread#1")))
+                .as("a field of the version before")
+                .contains(owner);
         assertThat(LockOwner.decode(bytes(text + " trace=7f%2A asked=__REVOKE__")))
                 .contains(owner.withTrace("7f*"));
     }
@@ -63,37 +65,8 @@ class LockOwnerTest {
         assertThat(ParticipantInspector.isAsked(bytes("__REVOKE__"))).isTrue();
         LockOwner sly = LockOwner.of("a", "b asked=__REVOKE__");
         assertThat(ParticipantInspector.isAsked(sly.encode())).isFalse();
-        assertThat(ParticipantInspector.isAsked(new LockOwner("", "", "", 0, "", "", " asked=__REVOKE__").encode()))
+        assertThat(ParticipantInspector.isAsked(new LockOwner("", "", "", 0, "", " asked=__REVOKE__").encode()))
                 .isFalse();
-    }
-
-    @Test
-    void aThreadIsATaskOnlyWhileItWaitsForTheLock() {
-        String thread = "thread#" + Thread.currentThread().getId();
-        assertThat(LockOwner.UNNAMED.forCurrentThread().taskId()).isEmpty();
-        assertThat(CurrentTaskId.callForThisThread(LockOwner.UNNAMED::forCurrentThread)
-                        .taskId())
-                .isEqualTo(thread);
-        assertThat(CurrentTaskId.callForThisThread(LockOwner.UNNAMED.withTaskId("job-17")::forCurrentThread)
-                        .taskId())
-                .isEqualTo("job-17");
-        assertThat(CurrentTaskId.callForThisThread(() -> CurrentTaskId.callFor("", LockOwner.UNNAMED::forCurrentThread)
-                                .taskId()
-                        + CurrentTaskId.get()))
-                .as("a lock for another task, then for the thread")
-                .isEqualTo(thread);
-        assertThat(LockOwner.UNNAMED.forCurrentThread().taskId()).isEmpty();
-        assertThatThrownBy(() -> LockOwner.UNNAMED.withTaskId(thread)).isInstanceOf(IllegalArgumentException.class);
-    }
-
-    /** With truncated ids, two tasks would look like one, and the inspector would report a wrong deadlock. */
-    @Test
-    void aLongTaskIdIsRejected() {
-        String longest = "j".repeat(256);
-        assertThat(LockOwner.decode(LockOwner.UNNAMED.withTaskId(longest).encode()))
-                .contains(LockOwner.UNNAMED.withTaskId(longest));
-        assertThatThrownBy(() -> LockOwner.UNNAMED.withTaskId(longest + "1"))
-                .isInstanceOf(IllegalArgumentException.class);
     }
 
     private static byte[] bytes(String text) {

@@ -38,34 +38,3 @@ export function holderCount(names) {
   const writer = names.findIndex((name) => !READER.test(name));
   return Math.max(1, writer < 0 ? names.length : writer);
 }
-
-/**
- * Returns circles of tasks that wait for each other. Each circle is a list of participants that wait.
- * @param locks each has `holders` and `waiters`, whose elements have `session_id` and `owner`
- */
-export function deadlocks(locks) {
-  const task = (one) => (one.owner.work ? `${one.session_id} ${one.owner.work}` : null);
-  const waitsFor = new Map();
-  for (const lock of locks) {
-    for (const waiter of lock.waiters) {
-      if (task(waiter)) {
-        waitsFor.set(task(waiter), { waiter, lock, tasks: lock.holders.map(task).filter(Boolean) });
-      }
-    }
-  }
-  const circles = [];
-  const done = new Set();
-  for (const start of waitsFor.keys()) {
-    const path = [];
-    let next = start;
-    while (next && waitsFor.has(next) && !done.has(next) && !path.includes(next)) {
-      path.push(next);
-      next = waitsFor.get(next).tasks[0];
-    }
-    if (path.includes(next)) {
-      circles.push(path.slice(path.indexOf(next)).map((name) => waitsFor.get(name)));
-    }
-    path.forEach((name) => done.add(name));
-  }
-  return circles;
-}

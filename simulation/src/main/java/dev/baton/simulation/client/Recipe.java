@@ -6,7 +6,7 @@ public enum Recipe {
     READ_WRITE_LOCK,
     MULTI_LOCK,
     COHORT_LOCK,
-    LENIENT_LOCK,
+    LIMITED_LOCK,
     SEMAPHORE,
     LEADER,
     BARRIER,

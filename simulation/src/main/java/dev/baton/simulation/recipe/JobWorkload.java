@@ -46,9 +46,7 @@ final class JobWorkload extends RecipeProgram {
 
     @Override
     void ready() {
-        JobSpec spec = JobSpec.of("job", EVERY_TEN_SECONDS, ZoneOffset.UTC)
-                .withMisfire(runs.misfire)
-                .withHistoryMax(5);
+        JobSpec spec = JobSpec.of("job", EVERY_TEN_SECONDS, ZoneOffset.UTC).withMisfire(runs.misfire);
         job = DistributedScheduler.on(client(), root, id())
                 .withClock(() -> Instant.ofEpochMilli(System.currentTimeMillis()))
                 .schedule(spec, run -> recipeWorkloads.guarded(() -> ran(run)));

@@ -26,15 +26,11 @@ final class LeaderWorkload extends RecipeProgram {
         private final HolderChecker holderChecker;
         private final boolean selectors;
 
-        /** Whether the leadership stays vacant for a while after a leader was lost. */
-        private final boolean lenient;
-
         private long newestWork;
 
-        OneLeader(HolderChecker holderChecker, boolean selectors, boolean lenient) {
+        OneLeader(HolderChecker holderChecker, boolean selectors) {
             this.holderChecker = holderChecker;
             this.selectors = selectors;
-            this.lenient = lenient;
         }
 
         @Override
@@ -59,10 +55,7 @@ final class LeaderWorkload extends RecipeProgram {
 
     @Override
     void ready() {
-        LeaderOptions options = LeaderOptions.of(id()).withPriority(random.oneIn(3) ? random.nextInt(2) : 0);
-        if (election.lenient) {
-            options = options.withLockDelay(timeout());
-        }
+        LeaderOptions options = LeaderOptions.of(id());
         boolean hasTask = election.selectors && random.oneIn(2);
         LeaderOptions.Layout layout = election.selectors ? LeaderOptions.Layout.SELECTOR : LeaderOptions.Layout.LATCH;
         LeaderLatch made = LeaderLatch.on(client(), root + "/a", options.withLayout(layout));

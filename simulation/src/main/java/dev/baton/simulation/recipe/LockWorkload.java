@@ -49,8 +49,8 @@ final class LockWorkload extends RecipeProgram {
     @Override
     void ready() {
         LockOptions options = LockOptions.DEFAULT;
-        if (recipeWorkloads.recipe == Recipe.LENIENT_LOCK) {
-            options = options.withLockDelay(timeout()).withMaxHold(timeout().multipliedBy(2));
+        if (recipeWorkloads.recipe == Recipe.LIMITED_LOCK) {
+            options = options.withMaxHold(timeout().multipliedBy(2));
         } else if (recipeWorkloads.recipe == Recipe.MUTEX) {
             options = options.withRevocationGrace(Duration.ofNanos(recipeWorkloads.workload.paceNanos()));
         }
@@ -120,7 +120,7 @@ final class LockWorkload extends RecipeProgram {
                     case READ_WRITE_LOCK -> CoveragePoint.RECIPE_READ_WRITE_HELD;
                     case MULTI_LOCK -> CoveragePoint.RECIPE_MULTI_HELD;
                     case COHORT_LOCK -> CoveragePoint.RECIPE_COHORT_HELD;
-                    case LENIENT_LOCK -> CoveragePoint.RECIPE_LENIENT_HELD;
+                    case LIMITED_LOCK -> CoveragePoint.RECIPE_LIMITED_HELD;
                     default -> CoveragePoint.RECIPE_MUTEX_HELD;
                 });
         List<Hold> mine = new ArrayList<>();

@@ -49,9 +49,7 @@ final class PartitionWorkload extends RecipeProgram {
     void ready() {
         leaving = false;
         Duration quiet = Duration.ofNanos(recipeWorkloads.workload.paceNanos() / 2);
-        PartitionAssignerOptions options = PartitionAssignerOptions.of(id())
-                .withCapacity(random.between(1, 2))
-                .withQuietPeriod(quiet);
+        PartitionAssignerOptions options = PartitionAssignerOptions.of(id()).withQuietPeriod(quiet);
         partitionAssigner = PartitionAssigner.join(client(), root, PARTITIONS, options, new PartitionListener() {
             @Override
             public void onAssigned(Partition partition) {

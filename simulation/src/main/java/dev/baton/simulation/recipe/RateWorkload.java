@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * differs. The waiting time that it suggests to a caller is never much longer than earlier callers had to wait.
  */
 final class RateWorkload extends RecipeProgram {
-    private static final int BURST = 4;
-    private static final int LEASE = 2;
     private static final long WALL_MILLIS = 1_700_000_000_000L;
 
     /**
@@ -33,6 +31,8 @@ final class RateWorkload extends RecipeProgram {
     static final class Grants implements RecipeChecker {
         private final RecipeWorkloads recipeWorkloads;
         private final Duration period;
+        private final int burst;
+        private final int batch;
         private long given;
         private long firstAt = -1;
         private int processes;
@@ -41,7 +41,10 @@ final class RateWorkload extends RecipeProgram {
         private int jumps;
         private long longestNanos;
 
-        Grants(RecipeWorkloads recipeWorkloads) {
+        Grants(RecipeWorkloads recipeWorkloads, SeededRandom random) {
+            // a batch is a tenth of the burst, and at least one permit
+            burst = random.oneIn(2) ? 4 : 20;
+            batch = Math.max(1, burst / 10);
             this.recipeWorkloads = recipeWorkloads;
             period = Duration.ofNanos(recipeWorkloads.workload.paceNanos() * 2);
         }
@@ -70,7 +73,7 @@ final class RateWorkload extends RecipeProgram {
          */
         private void refused(RateExceededException refusal) {
             longestNanos = Math.max(longestNanos, recipeWorkloads.workload.paceNanos() * 10);
-            long plausible = longestNanos + period.toNanos() * (BURST + LEASE) + SLACK_NANOS;
+            long plausible = longestNanos + period.toNanos() * (burst + batch) + SLACK_NANOS;
             ViolationError.unless(
                     refusal.retryAfter().toNanos() <= plausible,
                     "RECIPE",
@@ -86,9 +89,9 @@ final class RateWorkload extends RecipeProgram {
                 firstAt = now;
             }
             // One permit per period. A process may grant a batch after its time, and each new process starts again.
-            long allowed = BURST + (now - firstAt) / period.toNanos() + 1 + (long) LEASE * processes;
+            long allowed = burst + (now - firstAt) / period.toNanos() + 1 + (long) batch * processes;
             // Each process may react late to each jump, and then grant a burst and an outstanding batch.
-            allowed += (long) jumps * recipeWorkloads.size() * (BURST + LEASE);
+            allowed += (long) jumps * recipeWorkloads.size() * (burst + batch);
             ViolationError.unless(
                     given <= allowed,
                     "RECIPE",
@@ -111,11 +114,7 @@ final class RateWorkload extends RecipeProgram {
     void ready() {
         grants.processes++;
         limiter = DistributedRateLimiter.on(
-                client(),
-                root,
-                DistributedRateLimiter.Rate.of(1, grants.period)
-                        .withBurst(BURST)
-                        .withBatchSize(LEASE));
+                client(), root, DistributedRateLimiter.Rate.of(grants.burst, grants.period.multipliedBy(grants.burst)));
     }
 
     @Override

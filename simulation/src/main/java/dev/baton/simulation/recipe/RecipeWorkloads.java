@@ -54,7 +54,7 @@ public final class RecipeWorkloads implements RecipeWorkload {
         SeededRandom random = context.chance("troupe " + recipe);
         this.vandals = bearsVandals(recipe) && random.oneIn(VANDALS_ONE_IN);
         switch (recipe) {
-            case MUTEX, READ_WRITE_LOCK, MULTI_LOCK, COHORT_LOCK, LENIENT_LOCK -> {
+            case MUTEX, READ_WRITE_LOCK, MULTI_LOCK, COHORT_LOCK, LIMITED_LOCK -> {
                 HolderChecker holderChecker = new HolderChecker(this, LockWorkload.WHOLE);
                 checker = holderChecker;
                 maker = (client, own) -> new LockWorkload(this, client, own, holderChecker);
@@ -70,8 +70,7 @@ public final class RecipeWorkloads implements RecipeWorkload {
             case LEADER -> {
                 HolderChecker holderChecker = new HolderChecker(this, 1);
                 boolean selectors = random.oneIn(2);
-                LeaderWorkload.OneLeader election =
-                        new LeaderWorkload.OneLeader(holderChecker, selectors, random.oneIn(3));
+                LeaderWorkload.OneLeader election = new LeaderWorkload.OneLeader(holderChecker, selectors);
                 checker = election;
                 maker = (client, own) -> new LeaderWorkload(this, client, own, election);
             }
@@ -115,7 +114,7 @@ public final class RecipeWorkloads implements RecipeWorkload {
                 maker = (client, own) -> new IdempotencyWorkload(this, client, own, results);
             }
             case RATE -> {
-                RateWorkload.Grants grants = new RateWorkload.Grants(this);
+                RateWorkload.Grants grants = new RateWorkload.Grants(this, random);
                 checker = grants;
                 maker = (client, own) -> new RateWorkload(this, client, own, grants);
             }
@@ -172,7 +171,7 @@ public final class RecipeWorkloads implements RecipeWorkload {
      */
     private static boolean bearsVandals(Recipe recipe) {
         return switch (recipe) {
-            case MUTEX, READ_WRITE_LOCK, MULTI_LOCK, COHORT_LOCK, LENIENT_LOCK, SEMAPHORE, LEADER -> true;
+            case MUTEX, READ_WRITE_LOCK, MULTI_LOCK, COHORT_LOCK, LIMITED_LOCK, SEMAPHORE, LEADER -> true;
             case DOUBLE_BARRIER, ONCE, WORK_QUEUE, GROUP, PARTITIONER, SCHEDULER, DISCOVERY -> true;
             case BARRIER, COUNTDOWN, RENDEZVOUS, COUNTER, SHARED_VALUE, IDS, RATE, SIMPLE_QUEUE, CONFIG -> false;
         };

@@ -27,10 +27,6 @@ public final class ElectionMachine {
         COOLED_DOWN,
         /** The ensemble has admitted the participant. */
         ADMITTED,
-        /** A participant with a higher priority waits. */
-        HIGHER_PRIORITY_WAITS,
-        /** No participant with a higher priority waits. */
-        NO_HIGHER_PRIORITY,
         /** Another client asks for the leadership. */
         REVOCATION_REQUESTED,
         /** The participant has lost its node. */
@@ -47,8 +43,6 @@ public final class ElectionMachine {
     public enum Output {
         /** Begin a run. */
         CONTEND,
-        /** Check whether a participant with a higher priority waits. */
-        CHECK_PRIORITIES,
         /** Announce the leadership. */
         ANNOUNCE,
         /** Revoke the leadership, because of the latest input. */
@@ -62,27 +56,16 @@ public final class ElectionMachine {
     private enum Phase {
         IDLE,
         CONTENDING,
-        COMPARING,
         LEADING,
         LEAVING,
         PAUSING
     }
 
-    private final boolean compares;
     private Phase phase = Phase.IDLE;
     private boolean started;
     private boolean stopped;
     private boolean healthy = true;
     private boolean cooling;
-
-    /**
-     * Creates a machine.
-     *
-     * @param compares whether an admitted participant must compare priorities before it leads
-     */
-    public ElectionMachine(boolean compares) {
-        this.compares = compares;
-    }
 
     /** Processes one input and appends the outputs. The machine ignores late inputs, which do not fit its phase. */
     public void step(Input input, List<Output> out) {
@@ -94,8 +77,6 @@ public final class ElectionMachine {
             case COOLED_DOWN -> cooling = false;
             case RESIGN -> cooling |= phase == Phase.LEADING;
             case ADMITTED -> admitted(out);
-            case NO_HIGHER_PRIORITY -> unrivalled(out);
-            case HIGHER_PRIORITY_WAITS -> outranked(out);
             case REVOCATION_REQUESTED -> asked(out);
             case LOST -> lost(out);
             case FINISHED -> finished();
@@ -110,33 +91,14 @@ public final class ElectionMachine {
     }
 
     private void admitted(List<Output> out) {
-        if (phase == Phase.CONTENDING && compares) {
-            phase = Phase.COMPARING;
-            out.add(Output.CHECK_PRIORITIES);
-        } else if (phase == Phase.CONTENDING) {
-            lead(out);
-        }
-    }
-
-    private void unrivalled(List<Output> out) {
-        if (phase == Phase.COMPARING) {
-            lead(out);
-        }
-    }
-
-    private void lead(List<Output> out) {
-        phase = Phase.LEADING;
-        out.add(Output.ANNOUNCE);
-    }
-
-    private void outranked(List<Output> out) {
-        if (phase == Phase.COMPARING) {
-            leave(out);
+        if (phase == Phase.CONTENDING) {
+            phase = Phase.LEADING;
+            out.add(Output.ANNOUNCE);
         }
     }
 
     private void asked(List<Output> out) {
-        if (phase == Phase.LEADING || phase == Phase.COMPARING) {
+        if (phase == Phase.LEADING) {
             leave(out);
         }
     }
@@ -144,14 +106,12 @@ public final class ElectionMachine {
     private void lost(List<Output> out) {
         if (phase == Phase.LEADING) {
             out.add(Output.REVOKE);
-        }
-        if (phase == Phase.LEADING || phase == Phase.COMPARING) {
             phase = Phase.LEAVING;
         }
     }
 
     private void finished() {
-        if (phase == Phase.LEAVING || phase == Phase.CONTENDING || phase == Phase.COMPARING) {
+        if (phase == Phase.LEAVING || phase == Phase.CONTENDING) {
             phase = Phase.IDLE;
         }
     }
@@ -176,7 +136,7 @@ public final class ElectionMachine {
 
     /** Begins or ends a run if that is necessary. */
     private void settle(List<Output> out) {
-        boolean active = phase == Phase.CONTENDING || phase == Phase.COMPARING || phase == Phase.LEADING;
+        boolean active = phase == Phase.CONTENDING || phase == Phase.LEADING;
         if (active && !eligible()) {
             leave(out);
         } else if (phase == Phase.IDLE && eligible()) {

@@ -90,10 +90,9 @@ public final class JobMachine {
      *
      * @param misfire decides about times that have passed
      * @param lateMillis the delay after which {@link Misfire#SKIP} skips a time
-     * @param repeatAbandoned whether to repeat an abandoned run
      * @param historyMax the number of runs that the history keeps
      */
-    public record Rules(Misfire misfire, long lateMillis, boolean repeatAbandoned, int historyMax) {}
+    public record Rules(Misfire misfire, long lateMillis, int historyMax) {}
 
     /** An action. */
     public enum Act {
@@ -229,12 +228,8 @@ public final class JobMachine {
 
     private void abandoned(State state, Run running, long nowMillis, List<Output> out) {
         State without = state.with(running.ended(Outcome.ABANDONED, nowMillis, ""), rules.historyMax());
-        if (rules.repeatAbandoned() && !stopping) {
-            begin(without, running.dueMillis(), state.cursorMillis(), nowMillis, out);
-        } else {
-            phase = Phase.SKIPPING;
-            out.add(new Output(Act.COMMIT, 0, without, null));
-        }
+        phase = Phase.SKIPPING;
+        out.add(new Output(Act.COMMIT, 0, without, null));
     }
 
     private void due(State state, long nowMillis, List<Output> out) {
@@ -252,15 +247,15 @@ public final class JobMachine {
             State skipped = new State(latest, null, state.history()).with(missed, rules.historyMax());
             out.add(new Output(Act.COMMIT, 0, skipped, null));
         } else {
-            begin(state, latest, latest, nowMillis, out);
+            begin(state, latest, nowMillis, out);
         }
     }
 
-    private void begin(State state, long dueMillis, long cursorMillis, long nowMillis, List<Output> out) {
+    private void begin(State state, long dueMillis, long nowMillis, List<Output> out) {
         Run run = new Run(dueMillis, nowMillis, 0, Outcome.RUNNING, instance, token, "");
         own = run;
         phase = Phase.BEGINNING;
-        out.add(new Output(Act.COMMIT, 0, new State(cursorMillis, run, state.history()), null));
+        out.add(new Output(Act.COMMIT, 0, new State(dueMillis, run, state.history()), null));
     }
 
     /**

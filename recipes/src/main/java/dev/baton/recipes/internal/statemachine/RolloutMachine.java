@@ -4,11 +4,11 @@ import java.util.List;
 
 /**
  * Decides about the steps of a roll-out. Each step shows a version to more instances, after enough instances of the
- * step before have applied it. If too many instances fail or a step takes too long, the version is rolled back.
+ * step before have applied it. If an instance fails or a step takes too long, the version is rolled back.
  *
  * <pre>
  *   STAGE 0 --enough applied--> STAGE 1 --enough applied--> ... --> PROMOTE
- *      \----------- too many failures, timeout, ended by another client ---> ROLL_BACK
+ *      \----------- a failed instance, timeout, ended by another client ---> ROLL_BACK
  * </pre>
  *
  * <p>Pure; takes one input at a time. {@link Act#PROMOTE} or {@link Act#ROLL_BACK} is the last action.
@@ -26,7 +26,6 @@ public final class RolloutMachine {
 
     private final int steps;
     private final double appliedFraction;
-    private final int failuresMax;
     private final boolean emptyAudienceAllowed;
     private int step = -1;
     private boolean staged;
@@ -37,13 +36,11 @@ public final class RolloutMachine {
      *
      * @param steps the number of audiences; each includes the one before
      * @param appliedFraction the fraction of an audience that must have applied the version, 0 to 1
-     * @param failuresMax the number of instances that can fail
      * @param emptyAudienceAllowed whether a step succeeds if its audience is empty
      */
-    public RolloutMachine(int steps, double appliedFraction, int failuresMax, boolean emptyAudienceAllowed) {
+    public RolloutMachine(int steps, double appliedFraction, boolean emptyAudienceAllowed) {
         this.steps = steps;
         this.appliedFraction = appliedFraction;
-        this.failuresMax = failuresMax;
         this.emptyAudienceAllowed = emptyAudienceAllowed;
     }
 
@@ -80,7 +77,7 @@ public final class RolloutMachine {
         if (over || !staged) {
             return;
         }
-        if (failed > failuresMax) {
+        if (failed > 0) {
             end(Act.ROLL_BACK, out);
         } else if (audience == 0 ? emptyAudienceAllowed : applied >= Math.ceil(appliedFraction * audience - 1e-9)) {
             next(out);

@@ -9,11 +9,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides partitions among members in proportion to their capacities, and moves as few as possible.
+ * Divides partitions evenly among members, and moves as few as possible.
  *
- * <p>The exact share of each member is rounded down. Then the members with the largest remainders get one more, until
- * all partitions have a member. Of members with equal remainders, those that have more partitions now come first, so
- * fewer partitions move. A member keeps its partitions up to its share.
+ * <p>Each member gets the same share, rounded down. The members that have the most partitions now get one more, until
+ * all partitions have a member. A member keeps its partitions up to its share.
  */
 public final class StickyAssignment {
     private StickyAssignment() {}
@@ -22,17 +21,17 @@ public final class StickyAssignment {
      * Calculates a new assignment.
      *
      * @param before the old assignment; partitions and members that no longer exist are ignored
-     * @param capacities the capacity of each member; a member with 0 gets no partition, unless all members have 0
+     * @param members the ids of all members
      * @param partitions all partitions
      * @return the member for each partition; empty if there are no members
      */
     public static SortedMap<String, String> divide(
-            SortedMap<String, String> before, SortedMap<String, Integer> capacities, SortedSet<String> partitions) {
+            SortedMap<String, String> before, SortedSet<String> members, SortedSet<String> partitions) {
         SortedMap<String, String> after = new TreeMap<>();
-        if (capacities.isEmpty()) {
+        if (members.isEmpty()) {
             return after;
         }
-        SortedMap<String, Integer> shares = shares(before, capacities, partitions);
+        SortedMap<String, Integer> shares = shares(before, members, partitions);
         List<String> unassigned = new ArrayList<>();
         for (String partition : partitions) {
             @Nullable String owner = before.get(partition);
@@ -53,33 +52,20 @@ public final class StickyAssignment {
 
     /** Calculates the number of partitions for each member. */
     static SortedMap<String, Integer> shares(
-            SortedMap<String, String> before, SortedMap<String, Integer> capacities, SortedSet<String> partitions) {
+            SortedMap<String, String> before, SortedSet<String> members, SortedSet<String> partitions) {
         SortedMap<String, Integer> present = new TreeMap<>();
         for (String partition : partitions) {
             @Nullable String owner = before.get(partition);
-            if (owner != null && capacities.containsKey(owner)) {
+            if (owner != null && members.contains(owner)) {
                 present.merge(owner, 1, Integer::sum);
             }
         }
-        long sum = 0;
-        for (int capacity : capacities.values()) {
-            sum += capacity;
-        }
-        // if all capacities are 0, all members get the same share
-        boolean equal = sum == 0;
-        long all = equal ? capacities.size() : sum;
+        List<String> mostFirst = new ArrayList<>(members);
+        mostFirst.sort(Comparator.comparingInt(member -> -present.getOrDefault(member, 0)));
         SortedMap<String, Integer> shares = new TreeMap<>();
-        List<Remainder> remainders = new ArrayList<>();
-        int left = partitions.size();
-        for (var member : capacities.entrySet()) {
-            long exact = (long) partitions.size() * (equal ? 1 : member.getValue());
-            shares.put(member.getKey(), (int) (exact / all));
-            left -= (int) (exact / all);
-            remainders.add(new Remainder(member.getKey(), exact % all, present.getOrDefault(member.getKey(), 0)));
-        }
-        remainders.sort(Remainder.LARGEST_FIRST);
-        for (int i = 0; i < left; i++) {
-            shares.merge(remainders.get(i).member(), 1, Integer::sum);
+        int larger = partitions.size() % members.size();
+        for (int i = 0; i < mostFirst.size(); i++) {
+            shares.put(mostFirst.get(i), partitions.size() / members.size() + (i < larger ? 1 : 0));
         }
         return shares;
     }
@@ -92,12 +78,5 @@ public final class StickyAssignment {
             }
         }
         return mostMissing;
-    }
-
-    private record Remainder(String member, long part, int present) {
-        static final Comparator<Remainder> LARGEST_FIRST = Comparator.comparingLong(Remainder::part)
-                .thenComparingInt(Remainder::present)
-                .reversed()
-                .thenComparing(Remainder::member);
     }
 }

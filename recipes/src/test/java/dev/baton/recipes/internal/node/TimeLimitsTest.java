@@ -24,7 +24,6 @@ import dev.baton.recipes.discovery.ServiceInstance;
 import dev.baton.recipes.discovery.ServiceType;
 import dev.baton.recipes.lock.CohortLock;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
-import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockTimeoutException;
 import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.Mutex;
@@ -76,16 +75,11 @@ class TimeLimitsTest {
     }
 
     static List<Arguments> calls() {
-        LockOptions grace = LockOptions.DEFAULT.withLockDelay(BRIEF);
         ConfigUpdate change = ConfigUpdate.of(Map.of("key", "value"), "ann", "a test");
         ServiceInstance database =
                 ServiceInstance.of("database", "main", "h", 1).withType(ServiceType.PERMANENT);
         return List.of(
                 of("mutex", LockTimeoutException.class, c -> Mutex.on(c, PATH).lockAsync(BRIEF)),
-                of(
-                        "mutex with grace",
-                        LockTimeoutException.class,
-                        c -> Mutex.on(c, PATH, grace).lockAsync(BRIEF)),
                 of(
                         "take-over",
                         LockTimeoutException.class,
@@ -106,10 +100,6 @@ class TimeLimitsTest {
                         "cohort",
                         LockTimeoutException.class,
                         c -> CohortLock.of(Mutex.on(c, PATH), 1).lockAsync(BRIEF)),
-                of(
-                        "owner",
-                        LockTimeoutException.class,
-                        c -> Mutex.on(c, PATH).reentrant().lockAsync("me", BRIEF)),
                 of(
                         "semaphore",
                         LockTimeoutException.class,

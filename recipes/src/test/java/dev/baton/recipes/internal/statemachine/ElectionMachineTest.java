@@ -11,11 +11,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ElectionMachineTest {
-    private final ElectionMachine machine = new ElectionMachine(false);
+    private final ElectionMachine machine = new ElectionMachine();
 
     @Test
     void leadsUntilItIsStopped() {
@@ -59,20 +57,10 @@ class ElectionMachineTest {
     }
 
     @Test
-    void yieldsToAHigherPriority() {
-        ElectionMachine modest = new ElectionMachine(true);
-        List<Output> out = new ArrayList<>();
-        modest.step(Input.START, out);
-        modest.step(Input.ADMITTED, out);
-        modest.step(Input.HIGHER_PRIORITY_WAITS, out);
-        assertThat(out).containsExactly(Output.CONTEND, Output.CHECK_PRIORITIES, Output.WITHDRAW);
-        modest.step(Input.FINISHED, out);
-        modest.step(Input.ADMITTED, out);
-        modest.step(Input.NO_HIGHER_PRIORITY, out);
-        modest.step(Input.REVOCATION_REQUESTED, out);
-        assertThat(out.subList(3, 8))
-                .containsExactly(
-                        Output.CONTEND, Output.CHECK_PRIORITIES, Output.ANNOUNCE, Output.REVOKE, Output.WITHDRAW);
+    void leavesAfterARequestForRevocation() {
+        tell(Input.START);
+        tell(Input.ADMITTED);
+        assertThat(tell(Input.REVOCATION_REQUESTED)).containsExactly(Output.REVOKE, Output.WITHDRAW);
     }
 
     @Test
@@ -102,17 +90,16 @@ class ElectionMachineTest {
      * Tests every order of inputs. No run begins while another one is alive. The machine announces and revokes
      * leaderships in turn. A healthy participant without a cooldown leads in the end.
      */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void everyOrderOfInputs(boolean compares) {
+    @Test
+    void everyOrderOfInputs() {
         Set<String> seen = new HashSet<>();
         Deque<List<Input>> open = new ArrayDeque<>();
         open.add(List.of());
         while (!open.isEmpty()) {
             List<Input> history = open.poll();
-            World world = World.after(history, compares);
+            World world = World.after(history);
             if (seen.add(world.toString())) {
-                World.after(history, compares).settles();
+                World.after(history).settles();
                 for (Input input : Input.values()) {
                     if (world.possible(input)) {
                         List<Input> longer = new ArrayList<>(history);
@@ -122,28 +109,23 @@ class ElectionMachineTest {
                 }
             }
         }
-        assertThat(seen).hasSizeGreaterThan(compares ? 30 : 25);
+        assertThat(seen).hasSizeGreaterThan(25);
     }
 
     /** A participant, and the state of its driver. */
     private static final class World {
-        private final ElectionMachine machine;
+        private final ElectionMachine machine = new ElectionMachine();
         private final List<Input> history = new ArrayList<>();
         private boolean attempt;
         private boolean admitted;
         private boolean ended;
         private boolean announced;
-        private boolean comparing;
         private boolean pausing;
         private boolean cooling;
         private boolean stopped;
 
-        private World(boolean compares) {
-            machine = new ElectionMachine(compares);
-        }
-
-        static World after(List<Input> inputs, boolean compares) {
-            World world = new World(compares);
+        static World after(List<Input> inputs) {
+            World world = new World();
             inputs.forEach(world::tell);
             return world;
         }
@@ -153,7 +135,6 @@ class ElectionMachineTest {
                 case START, STOP, HEALTHY, UNHEALTHY, RESIGN -> true;
                 case COOLED_DOWN -> cooling;
                 case ADMITTED -> attempt && !admitted && !ended;
-                case HIGHER_PRIORITY_WAITS, NO_HIGHER_PRIORITY -> comparing;
                 case REVOCATION_REQUESTED -> admitted && !ended;
                 case LOST -> admitted && !ended;
                 case FINISHED -> attempt;
@@ -167,7 +148,6 @@ class ElectionMachineTest {
             switch (input) {
                 case ADMITTED -> admitted = true;
                 case LOST -> ended = true;
-                case HIGHER_PRIORITY_WAITS, NO_HIGHER_PRIORITY -> comparing = false;
                 case RESIGN -> cooling |= announced;
                 case COOLED_DOWN -> cooling = false;
                 case FINISHED, REFUSED -> {
@@ -178,7 +158,6 @@ class ElectionMachineTest {
                     attempt = false;
                     admitted = false;
                     ended = false;
-                    comparing = false;
                 }
                 case PAUSE_OVER -> pausing = false;
                 case STOP -> stopped = true;
@@ -198,7 +177,6 @@ class ElectionMachineTest {
                     assertThat(attempt || pausing || stopped).as("%s", history).isFalse();
                     attempt = true;
                 }
-                case CHECK_PRIORITIES -> comparing = true;
                 case ANNOUNCE -> {
                     assertThat(announced || !admitted || ended)
                             .as("%s", history)
@@ -227,8 +205,7 @@ class ElectionMachineTest {
                     tell(Input.COOLED_DOWN);
                 } else if (pausing) {
                     tell(Input.PAUSE_OVER);
-                } else if (comparing) {
-                    tell(Input.NO_HIGHER_PRIORITY);
+
                 } else if (attempt && (ended || admitted || stopped)) {
                     tell(Input.FINISHED);
                 } else if (attempt) {
@@ -240,7 +217,7 @@ class ElectionMachineTest {
 
         @Override
         public String toString() {
-            return machine + " " + attempt + admitted + ended + announced + comparing + pausing + cooling + stopped;
+            return machine + " " + attempt + admitted + ended + announced + pausing + cooling + stopped;
         }
     }
 }

@@ -10,10 +10,8 @@ import dev.baton.recipes.internal.statemachine.JobMachine.State;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,8 +19,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Simulates several {@link JobMachine}s with random seeds. Clocks differ, writes have unknown outcomes, instances lose
- * their locks during runs, die and start again. No time starts two runs, unless the first was abandoned and must be
- * repeated. No time is skipped, except by the misfire policy.
+ * their locks during runs, die and start again. No time starts two runs.
+ * No time is skipped, except by the misfire policy.
  */
 class JobMachineSimTest {
     private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
@@ -31,8 +29,8 @@ class JobMachineSimTest {
     /** A read can take long without a connection, and the application must not wait for it. */
     @Test
     void aJobThatOnlyReadsClosesAtOnce() {
-        JobMachine machine = new JobMachine(
-                after -> after + 1_000, new JobMachine.Rules(Misfire.RUN_ONCE, 0, false, 10), "instance");
+        JobMachine machine =
+                new JobMachine(after -> after + 1_000, new JobMachine.Rules(Misfire.RUN_ONCE, 0, 10), "instance");
         List<JobMachine.Output> out = new ArrayList<>();
         machine.tick(out);
         machine.stop(out);
@@ -91,10 +89,8 @@ class JobMachineSimTest {
         final Random random;
         final long seed;
         final Misfire misfire;
-        final boolean repeats;
         final List<Instance> instances = new ArrayList<>();
         final List<Long> begun = new ArrayList<>();
-        final Set<Long> abandonedDues = new HashSet<>();
         long now = 1_000_000;
         long zxid;
         long holder;
@@ -112,7 +108,6 @@ class JobMachineSimTest {
             this.seed = seed;
             this.random = new Random(seed);
             this.misfire = misfire;
-            this.repeats = random.nextBoolean();
             for (int i = 0; i < 3; i++) {
                 Instance instance = new Instance("i" + i, random.nextInt(4_000) - 2_000, newJob("i" + i));
                 instances.add(instance);
@@ -121,7 +116,7 @@ class JobMachineSimTest {
         }
 
         private JobMachine newJob(String name) {
-            JobMachine.Rules rules = new JobMachine.Rules(misfire, 5_000, repeats, 20);
+            JobMachine.Rules rules = new JobMachine.Rules(misfire, 5_000, 20);
             return new JobMachine(time -> (Math.floorDiv(time, EVERY) + 1) * EVERY, rules, name);
         }
 
@@ -250,7 +245,6 @@ class JobMachineSimTest {
                 JobMachine.Run last = next.history().get(0);
                 if (last.outcome() == Outcome.ABANDONED) {
                     abandoned++;
-                    abandonedDues.add(last.dueMillis());
                 }
                 missed += last.outcome() == Outcome.MISSED ? 1 : 0;
             }
@@ -260,11 +254,9 @@ class JobMachineSimTest {
             }
             long due = run.dueMillis();
             require(run.fencingToken() == holder, "begun without the lock", run);
-            // the clock of another instance can be ahead, and a repeated run was due there
-            require(begun.contains(due) || due <= now + instance.skew, "too early", run);
-            if (begun.contains(due)) {
-                require(repeats && abandonedDues.remove(due), "begun twice", run);
-            } else if (!begun.isEmpty()) {
+            require(due <= now + instance.skew, "too early", run);
+            require(!begun.contains(due), "begun twice", run);
+            if (!begun.isEmpty()) {
                 long last = begun.get(begun.size() - 1);
                 require(due > last, "out of order", run);
                 if (misfire == Misfire.RUN_ALL) {
@@ -328,8 +320,8 @@ class JobMachineSimTest {
 
         private void require(boolean condition, String what, Object detail) {
             if (!condition) {
-                throw new AssertionError("seed " + seed + " " + misfire + (repeats ? " repeats" : "") + ": " + what
-                        + " " + detail + "\nbegun " + begun + "\nstate " + state);
+                throw new AssertionError("seed " + seed + " " + misfire + ": " + what + " " + detail + "\nbegun "
+                        + begun + "\nstate " + state);
             }
         }
     }

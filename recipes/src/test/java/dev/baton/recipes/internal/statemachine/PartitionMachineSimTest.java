@@ -93,9 +93,9 @@ class PartitionMachineSimTest {
         }
 
         void divide() {
-            SortedMap<String, Integer> capacities = new TreeMap<>();
-            members.stream().filter(member -> member.there).forEach(member -> capacities.put(member.name, 1));
-            assignment = StickyAssignment.divide(assignment, capacities, partitions);
+            SortedSet<String> ids = new TreeSet<>();
+            members.stream().filter(member -> member.there).forEach(member -> ids.add(member.name));
+            assignment = StickyAssignment.divide(assignment, ids, partitions);
             for (Member member : members) {
                 SortedSet<String> mine = new TreeSet<>(partitions);
                 SortedMap<String, String> now = assignment;

@@ -23,8 +23,7 @@ class RolloutMachineTest {
             boolean emptySuffices = random.nextBoolean();
             int[] percents = {random.nextInt(8) == 0 ? 0 : 10, 50, 100};
             double enough = random.nextInt(11) / 10.0;
-            int failuresMax = random.nextInt(3);
-            RolloutMachine machine = new RolloutMachine(percents.length, enough, failuresMax, emptySuffices);
+            RolloutMachine machine = new RolloutMachine(percents.length, enough, emptySuffices);
             TreeMap<Integer, Boolean> answers = new TreeMap<>();
             List<Act> acts = new ArrayList<>();
             machine.start(acts);
@@ -54,7 +53,7 @@ class RolloutMachineTest {
                         .count();
                 if (acts.isEmpty()) {
                     machine.counted(audience.size(), applied, failed, acts);
-                    if (failed > failuresMax) {
+                    if (failed > 0) {
                         assertThat(acts).isSubsetOf(Act.ROLL_BACK);
                     }
                     if (acts.contains(Act.STAGE) || acts.contains(Act.PROMOTE)) {

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests with random members that {@link StickyAssignment} assigns all partitions in proportion, and moves no more than
+ * Tests with random members that {@link StickyAssignment} assigns all partitions evenly, and moves no more than
  * necessary.
  */
 class StickyAssignmentTest {
@@ -24,13 +24,13 @@ class StickyAssignmentTest {
         return names;
     }
 
-    private static SortedMap<String, Integer> members(Random random, boolean equal) {
-        SortedMap<String, Integer> capacities = new TreeMap<>();
+    private static SortedSet<String> members(Random random) {
+        SortedSet<String> members = new TreeSet<>();
         int count = 1 + random.nextInt(6);
         for (int i = 0; i < count; i++) {
-            capacities.put("m" + random.nextInt(8), equal ? 1 : random.nextInt(5));
+            members.add("m" + random.nextInt(8));
         }
-        return capacities;
+        return members;
     }
 
     private static int moved(SortedMap<String, String> before, SortedMap<String, String> after) {
@@ -46,23 +46,19 @@ class StickyAssignmentTest {
     }
 
     @Test
-    void allPartitionsAreAssignedInProportion() {
+    void allPartitionsAreAssignedEvenly() {
         for (long seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);
             SortedSet<String> partitions = partitions(random.nextInt(40));
             SortedMap<String, String> now = new TreeMap<>();
             for (int round = 0; round < 6; round++) {
-                SortedMap<String, Integer> capacities = members(random, false);
-                now = StickyAssignment.divide(now, capacities, partitions);
+                SortedSet<String> members = members(random);
+                now = StickyAssignment.divide(now, members, partitions);
                 assertThat(now.keySet()).as("seed %d", seed).isEqualTo(partitions);
-                int sum =
-                        capacities.values().stream().mapToInt(Integer::intValue).sum();
-                for (var member : capacities.entrySet()) {
-                    double exact = sum == 0
-                            ? (double) partitions.size() / capacities.size()
-                            : (double) partitions.size() * member.getValue() / sum;
-                    assertThat((double) count(now, member.getKey()))
-                            .as("seed %d %s", seed, capacities)
+                double exact = (double) partitions.size() / members.size();
+                for (String member : members) {
+                    assertThat((double) count(now, member))
+                            .as("seed %d %s", seed, members)
                             .isBetween(exact - 0.9999, exact + 0.9999);
                 }
             }
@@ -70,7 +66,7 @@ class StickyAssignmentTest {
     }
 
     /**
-     * With equal capacities, the least number of moves follows from the partitions without a member, above the largest
+     * The least number of moves follows from the partitions without a member, above the largest
      * share and below the smallest share.
      */
     @Test
@@ -78,31 +74,30 @@ class StickyAssignmentTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);
             SortedSet<String> partitions = partitions(1 + random.nextInt(30));
-            SortedMap<String, String> before =
-                    StickyAssignment.divide(new TreeMap<>(), members(random, true), partitions);
-            SortedMap<String, Integer> capacities = members(random, true);
-            SortedMap<String, String> after = StickyAssignment.divide(before, capacities, partitions);
-            int low = partitions.size() / capacities.size();
-            int high = (partitions.size() + capacities.size() - 1) / capacities.size();
+            SortedMap<String, String> before = StickyAssignment.divide(new TreeMap<>(), members(random), partitions);
+            SortedSet<String> members = members(random);
+            SortedMap<String, String> after = StickyAssignment.divide(before, members, partitions);
+            int low = partitions.size() / members.size();
+            int high = (partitions.size() + members.size() - 1) / members.size();
             int homeless = 0;
             int above = 0;
             int below = 0;
             for (String owner : before.values()) {
-                homeless += capacities.containsKey(owner) ? 0 : 1;
+                homeless += members.contains(owner) ? 0 : 1;
             }
-            for (String member : capacities.keySet()) {
+            for (String member : members) {
                 above += Math.max(0, count(before, member) - high);
                 below += Math.max(0, low - count(before, member));
             }
             int least = Math.max(homeless + above, below);
             assertThat(moved(before, after)).as("seed %d %s", seed, before).isEqualTo(least);
-            assertThat(StickyAssignment.divide(after, capacities, partitions)).isEqualTo(after);
+            assertThat(StickyAssignment.divide(after, members, partitions)).isEqualTo(after);
         }
     }
 
     @Test
     void withoutMembersNoPartitionIsAssigned() {
-        assertThat(StickyAssignment.divide(new TreeMap<>(), new TreeMap<>(), partitions(3)))
+        assertThat(StickyAssignment.divide(new TreeMap<>(), new TreeSet<>(), partitions(3)))
                 .isEmpty();
     }
 }

@@ -1,13 +1,12 @@
 /** Shows who holds a lock or leads, and who waits. */
 
 import { read } from '../api.js';
-import { command, h, table } from '../dom.js';
+import { h, table } from '../dom.js';
 import { ago, counted, decoded, number, text, time, word } from '../format.js';
 import { confirmChange } from '../identity.js';
-import { deadlocks, holderCount, kindOf, ownerOf } from '../queues.js';
+import { holderCount, kindOf, ownerOf } from '../queues.js';
 
 let filter = '';
-let seenBefore = new Set();
 
 async function load() {
   const { locks, read_only: readOnly } = await read('locks');
@@ -19,26 +18,16 @@ async function load() {
     const holders = holderCount(participants.map((one) => one.name));
     return { path, kind: kindOf(participants[0].name), holders: all.slice(0, holders), waiters: all.slice(holders) };
   });
-  return { locks: known, circles: lasting(known), readOnly };
+  return { locks: known, readOnly };
 }
 
-/** Returns circles whose participants were there in the previous reading, too. A new one can end by itself. */
-function lasting(locks) {
-  const old = (one) => seenBefore.has(one.fencing_token);
-  const circles = deadlocks(locks.map((lock) =>
-    ({ ...lock, holders: lock.holders.filter(old), waiters: lock.waiters.filter(old) })));
-  seenBefore = new Set(locks.flatMap((lock) => [...lock.holders, ...lock.waiters]).map((one) => one.fencing_token));
-  return circles;
-}
-
-function render({ locks, circles, readOnly }, { reload }) {
+function render({ locks, readOnly }, { reload }) {
   const shown = locks.filter((lock) =>
     JSON.stringify([lock.path, ...[...lock.holders, ...lock.waiters].map((one) => one.owner)]).includes(filter));
   const waiting = locks.reduce((sum, lock) => sum + lock.waiters.length, 0);
   return [
     h('h1', {}, 'Locks and leaders'),
     h('p', { class: 'quiet' }, `${counted(locks.length, 'holder')}, ${counted(waiting, 'waiting client')}.`),
-    circles.map(deadlockNotice),
     h('input', {
       type: 'search', placeholder: 'Filter by path, host or thread', 'aria-label': 'Filter', value: filter,
       oninput: (event) => { filter = event.target.value; reload(); },
@@ -64,13 +53,6 @@ function who(one) {
 function waiters(lock) {
   return lock.waiters.length === 0 ? '0' : h('details', {}, h('summary', {}, number(lock.waiters.length)),
     h('ol', {}, lock.waiters.slice(0, 50).map((one) => h('li', {}, `${who(one)}, ${ago(one.created)}`))));
-}
-
-function deadlockNotice(circle) {
-  return h('div', { class: 'notice error' },
-    h('p', {}, 'These tasks wait for each other and cannot go on:'),
-    h('ul', {}, circle.map(({ waiter, lock }) => h('li', {}, `${who(waiter)} waits for ${lock.path}`))),
-    command('baton locks --deadlocks'));
 }
 
 function release({ path, kind, holders, waiters }, readOnly, done) {

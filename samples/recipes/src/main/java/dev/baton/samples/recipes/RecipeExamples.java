@@ -10,8 +10,8 @@ import dev.baton.recipes.leader.LeaderTask;
 import dev.baton.recipes.leader.LeaderView;
 import dev.baton.recipes.leader.Participant;
 import dev.baton.recipes.lock.CohortLock;
-import dev.baton.recipes.lock.Deadlock;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
+import dev.baton.recipes.lock.JavaLock;
 import dev.baton.recipes.lock.LockInspector;
 import dev.baton.recipes.lock.LockListener;
 import dev.baton.recipes.lock.LockOptions;
@@ -19,7 +19,6 @@ import dev.baton.recipes.lock.LockOwner;
 import dev.baton.recipes.lock.LockParticipant;
 import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.Mutex;
-import dev.baton.recipes.lock.ReentrantFencedLock;
 import dev.baton.recipes.semaphore.DistributedSemaphore;
 import dev.baton.recipes.semaphore.Permits;
 import java.time.Duration;
@@ -115,26 +114,17 @@ final class RecipeExamples {
         // end::health[]
     }
 
-    void grace() throws InterruptedException {
-        // tag::grace[]
-        Mutex mutex = Mutex.on(client, "/locks/crane", LockOptions.DEFAULT.withLockDelay(Duration.ofSeconds(30)));
-        try (LockHandle lock = mutex.lock(Duration.ofMinutes(2))) {
-            store.write(lock.fencingToken(), "an order that the crane needs up to 30 seconds for");
-        }
-        // end::grace[]
-    }
-
-    void reentrant() throws InterruptedException {
+    void reentrant() {
         Mutex mutex = Mutex.on(client, "/locks/ledger");
         // tag::reentrant[]
-        ReentrantFencedLock locks = mutex.reentrant();
-        try (LockHandle outer = locks.lock("job-17", Duration.ofSeconds(10));
-                LockHandle inner = locks.lock("job-17", Duration.ofSeconds(10))) {
-            store.write(inner.fencingToken(), "the same token as " + outer.fencingToken());
+        JavaLock lock = mutex.asJavaLock();
+        lock.lock();
+        try {
+            store.write(lock.handle().fencingToken(), "an entry");
+        } finally {
+            lock.unlock();
         }
-        java.util.concurrent.locks.Lock ofTheJdk = mutex.asJavaLock();
         // end::reentrant[]
-        ofTheJdk.lock();
     }
 
     void cohort() throws InterruptedException {
@@ -173,10 +163,6 @@ final class RecipeExamples {
         for (LockInspector.LockStatus lock : inspector.locks()) {
             System.out.println(lock.path() + " is held by " + lock.holders() + "; waiting: " + lock.waiters());
         }
-        for (Deadlock deadlock : inspector.deadlocks()) {
-            System.out.println(deadlock);
-            inspector.requestRevocation(deadlock);
-        }
         // end::survey[]
     }
 
@@ -188,16 +174,6 @@ final class RecipeExamples {
             inspector.forceUnlock(holder);
         }
         // end::force[]
-    }
-
-    void namedWork() {
-        // tag::work[]
-        LockOptions ofJob = LockOptions.DEFAULT
-                .withOwner(LockOwner.of("billing", "pod-7").withTaskId("job-17"))
-                .withRevocationGrace(Duration.ofSeconds(5));
-        var acquisition = Mutex.on(client, "/locks/accounts/17", ofJob).lockAsync(Duration.ofSeconds(10));
-        // end::work[]
-        acquisition.thenAccept(LockHandle::release);
     }
 
     void semaphore() throws InterruptedException {
@@ -242,12 +218,10 @@ final class RecipeExamples {
         // tag::leaderOptions[]
         LeaderOptions options = LeaderOptions.of("pod-7")
                 .withHealthCheck(store::isReachable, Duration.ofSeconds(1))
-                .withPriority(10) // leads before participants with a lower priority
-                .withRevocationGrace(Duration.ofSeconds(30)) // for a task that ignores its interrupt
-                .withLockDelay(Duration.ofSeconds(10)); // for the last requests of a lost leader
+                .withRevocationGrace(Duration.ofSeconds(30)); // for a task that ignores its interrupt
         LeaderLatch latch = LeaderLatch.on(client, "/leaders/billing", options).runWhileLeader(task);
         for (Participant participant : latch.participants()) {
-            System.out.println(participant.id() + " has priority " + participant.priority());
+            System.out.println(participant.id() + " has the token " + participant.fencingToken());
         }
         latch.resign(Duration.ofMinutes(1)); // lets another participant lead
         // end::leaderOptions[]

@@ -56,11 +56,9 @@ class ExamplesTest {
         examples.options();
         examples.lockObserver();
         examples.health("order-17");
-        examples.grace();
         examples.reentrant();
         examples.readWrite();
         examples.multi();
-        examples.namedWork();
         examples.survey();
         examples.semaphore();
     }

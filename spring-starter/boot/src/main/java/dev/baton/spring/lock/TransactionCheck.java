@@ -1,7 +1,6 @@
 package dev.baton.spring.lock;
 
-import dev.baton.recipes.lock.FencedLock;
-import dev.baton.recipes.lock.LockCheck;
+import dev.baton.recipes.internal.hook.BlockingLockHook;
 import org.springframework.test.context.transaction.TestTransaction;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
@@ -13,13 +12,15 @@ import org.springframework.util.ClassUtils;
  * <p>Read-only transactions can use such locks. So can the transaction that Spring begins for a test method and rolls
  * back, because the tested code often begins its own transactions correctly.
  */
-public final class TransactionCheck implements LockCheck {
+public final class TransactionCheck {
     private static final boolean HAS_TRANSACTIONS =
             isPresent("org.springframework.transaction.support.TransactionSynchronizationManager");
     private static final boolean HAS_TESTS = isPresent("org.springframework.test.context.transaction.TestTransaction");
 
     /** Present while this thread acquires a lock of the registry, which it releases after the transaction. */
     private static final ThreadLocal<Boolean> SUSPENDED = new ThreadLocal<>();
+
+    private TransactionCheck() {}
 
     private static boolean isPresent(String type) {
         return ClassUtils.isPresent(type, TransactionCheck.class.getClassLoader());
@@ -40,10 +41,14 @@ public final class TransactionCheck implements LockCheck {
         void close();
     }
 
-    @Override
-    public void check(FencedLock lock) {
+    /** Makes each blocking acquisition of a lock in this process run the check. */
+    public static void install() {
+        BlockingLockHook.set(TransactionCheck::check);
+    }
+
+    private static void check(String path) {
         if (SUSPENDED.get() == null && isBeforeCommit()) {
-            throw new IllegalStateException("the lock " + lock.path()
+            throw new IllegalStateException("the lock " + path
                     + " would be released before the current transaction commits, and its next holder would not see the"
                     + " changes. Acquire the lock first, and begin the transaction under it. Or use a lock of the"
                     + " LockRegistry, which waits for the end of the transaction");

@@ -7,8 +7,10 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.internal.hook.BlockingLockHook;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.TestServer;
+import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -57,6 +61,12 @@ class TransactionTest {
     @BeforeAll
     static void start() {
         server = TestServer.start(dir);
+        // the auto-configuration installs the check for the whole process
+        BlockingLockHook.set(path -> {});
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(BatonAutoConfiguration.class))
+                .withPropertyValues("baton.connect-string=" + server.connectString())
+                .run(context -> assertThat(context).hasNotFailed());
         here = BatonClient.connect(ClientOptions.of(server.connectString()));
         there = BatonClient.connect(ClientOptions.of(server.connectString()));
     }

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** One of several handles for the same acquisition. */
-final class ReentrantHandle implements LockHandle, Followable<LockState> {
+/** The handle of one member of a {@link CohortLock}. The members share one acquisition. */
+final class CohortHandle implements LockHandle, Followable<LockState> {
     private final LockHandle shared;
     private final Runnable leave;
     private final CompletableFuture<LostReason> lost;
@@ -25,7 +25,7 @@ final class ReentrantHandle implements LockHandle, Followable<LockState> {
     private final LockStateRelay states;
     private final Callbacks callbacks;
 
-    ReentrantHandle(LockHandle shared, Runnable leave) {
+    CohortHandle(LockHandle shared, Runnable leave) {
         this.shared = shared;
         this.leave = leave;
         this.lost = new CompletableFuture<>();
@@ -117,7 +117,7 @@ final class ReentrantHandle implements LockHandle, Followable<LockState> {
     @Override
     public CompletableFuture<Void> releaseAsync() {
         release();
-        // the owner's last handle deletes the znode, and that need not be this one
+        // the handle of the last member deletes the znode, and that need not be this one
         return shared.state() == LockState.RELEASED ? shared.releaseAsync() : CompletableFuture.completedFuture(null);
     }
 
