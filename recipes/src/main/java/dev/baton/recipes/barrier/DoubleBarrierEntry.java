@@ -11,7 +11,6 @@ import dev.baton.recipes.internal.node.NodeConditionWaiter;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.NodeConditionMachine;
-import dev.baton.recipes.internal.statemachine.NodeNotice;
 import dev.baton.recipes.internal.statemachine.NodeOutput;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.wire.path.ZnodePath;
@@ -66,7 +65,13 @@ public final class DoubleBarrierEntry implements AutoCloseable {
 
     static CompletableFuture<DoubleBarrierEntry> enter(BatonClient client, String path, int members, Duration timeout) {
         DoubleBarrierEntry entry = new DoubleBarrierEntry(client, path, members);
-        entry.node = MaintainedNode.startBrief(client, ZnodePath.child(path, entry.name), new byte[0], entry::onNotice);
+        MaintainedNode.Listener listener = new MaintainedNode.Listener() {
+            @Override
+            public void present(long czxid) {
+                entry.onPresent(czxid);
+            }
+        };
+        entry.node = MaintainedNode.startBrief(client, ZnodePath.child(path, entry.name), new byte[0], listener);
         RecipeUtils.onTimeout(
                 entry.entered,
                 timeout,
@@ -93,14 +98,14 @@ public final class DoubleBarrierEntry implements AutoCloseable {
         return fencingToken;
     }
 
-    private void onNotice(NodeNotice notice) {
-        if (!(notice instanceof NodeNotice.Present present) || entered.isDone()) {
+    private void onPresent(long czxid) {
+        if (entered.isDone()) {
             return;
         }
         if (fencingToken == 0) {
-            fencingToken = present.snapshot().czxid();
+            fencingToken = czxid;
         }
-        count(present.snapshot().czxid());
+        count(czxid);
     }
 
     /**

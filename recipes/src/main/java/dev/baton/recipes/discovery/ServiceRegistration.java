@@ -1,5 +1,6 @@
 package dev.baton.recipes.discovery;
 
+import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.BatonException;
@@ -9,7 +10,6 @@ import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.MaintainedNode;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.NodeNotice;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -50,7 +50,6 @@ public final class ServiceRegistration implements AutoCloseable {
     private final String path;
     private final MaintainedNode node;
     private InstanceJson.Entry entry; // guarded by this
-    private boolean visible; // only used by notices, which arrive one at a time
     private volatile @Nullable RegistrationHealthMonitor healthMonitor;
 
     ServiceRegistration(BatonClient client, String path, ServiceInstance instance) {
@@ -60,8 +59,8 @@ public final class ServiceRegistration implements AutoCloseable {
         this.path = path;
         byte[] json = InstanceJson.write(instance);
         this.node = instance.type() == ServiceType.DYNAMIC_SEQUENTIAL
-                ? MaintainedNode.startSequential(client, path, json, this::onEdit, this::onNotice)
-                : MaintainedNode.startEditable(client, path, json, this::onEdit, this::onNotice);
+                ? MaintainedNode.startSequential(client, path, json, new NodeListener())
+                : MaintainedNode.start(client, path, json, true, new NodeListener());
     }
 
     /** Completes when other clients can see the instance. Fails if the server refuses it, or the client is closed. */
@@ -195,21 +194,26 @@ public final class ServiceRegistration implements AutoCloseable {
         }
     }
 
-    private void onNotice(NodeNotice notice) {
-        LOG.debug("registration path={} {}", path, notice);
-        if (notice instanceof NodeNotice.Present) {
+    private final class NodeListener implements MaintainedNode.Listener {
+        private boolean visible;
+
+        @Override
+        public void present(long czxid) {
             if (!visible) {
                 LOG.info("registered path={}", path());
             }
             visible = true;
-        } else if (notice instanceof NodeNotice.Absent gone) {
+        }
+
+        @Override
+        public void absent(Absence reason) {
             visible = false;
-            if (gone.reason() == NodeNotice.Absence.TAKEN) {
+            if (reason == Absence.TAKEN) {
                 LOG.warn(
                         "another process has registered the same id, so others do not see this instance until that one"
                                 + " ends. Give each instance its own id. path={}",
                         path);
-            } else if (gone.reason() == NodeNotice.Absence.REFUSED) {
+            } else if (reason == Absence.REFUSED) {
                 LOG.warn(
                         "the server refuses the registration, so others do not see this instance. The client tries"
                                 + " again. path={} reason={}",
@@ -217,8 +221,17 @@ public final class ServiceRegistration implements AutoCloseable {
                         refusal().map(Throwable::toString).orElse("unknown"));
             }
         }
-        if (notice instanceof NodeNotice.Declined refused && refused.kept() != null) {
-            restore(refused.data(), refused.kept());
+
+        @Override
+        public void declined(byte[] data, byte @Nullable [] kept) {
+            if (kept != null) {
+                restore(data, kept);
+            }
+        }
+
+        @Override
+        public byte[] edited(byte @Nullable [] own, byte[] found, Consumer<byte[]> agreed) {
+            return onEdit(own, found, agreed);
         }
     }
 

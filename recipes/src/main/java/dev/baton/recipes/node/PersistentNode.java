@@ -1,5 +1,6 @@
 package dev.baton.recipes.node;
 
+import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
@@ -12,7 +13,6 @@ import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.MaintainedNode;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.node.SerialExecutor;
-import dev.baton.recipes.internal.statemachine.NodeNotice;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -60,12 +60,22 @@ public final class PersistentNode implements AutoCloseable {
     private long reportedToken;
     private boolean ended;
 
-    private PersistentNode(BatonClient client, String path, Function<Consumer<NodeNotice>, MaintainedNode> start) {
+    private PersistentNode(BatonClient client, String path, Function<MaintainedNode.Listener, MaintainedNode> start) {
         this.client = ClientHooks.onEventLoop(client);
         this.callbacks = Callbacks.of(client);
-        this.node = start.apply(notice -> {
-            LOG.debug("persistent node path={} {}", path, notice);
-            onNotice(notice);
+        this.node = start.apply(new MaintainedNode.Listener() {
+            @Override
+            public void present(long czxid) {
+                serial.execute(() -> onPresent(czxid));
+            }
+
+            @Override
+            public void absent(Absence reason) {
+                if (reason == Absence.TAKEN) {
+                    LOG.info("another session owns the znode, the client waits until it is deleted path={}", path);
+                }
+                serial.execute(() -> onAbsent(reasonOf(reason)));
+            }
         });
     }
 
@@ -76,7 +86,7 @@ public final class PersistentNode implements AutoCloseable {
     public static PersistentNode open(BatonClient client, String path, byte[] data) {
         byte[] own = data.clone();
         return new PersistentNode(
-                client, RecipeUtils.path(path), notices -> MaintainedNode.start(client, path, own, false, notices));
+                client, RecipeUtils.path(path), listener -> MaintainedNode.start(client, path, own, false, listener));
     }
 
     /**
@@ -90,7 +100,7 @@ public final class PersistentNode implements AutoCloseable {
         return new PersistentNode(
                 client,
                 RecipeUtils.path(path),
-                notices -> MaintainedNode.startSequential(client, path, own, null, notices));
+                listener -> MaintainedNode.startSequential(client, path, own, listener));
     }
 
     /**
@@ -112,7 +122,7 @@ public final class PersistentNode implements AutoCloseable {
         return new PersistentNode(
                 client,
                 RecipeUtils.path(path),
-                notices -> MaintainedNode.startWithTtl(client, path, own, ttl, notices));
+                listener -> MaintainedNode.startWithTtl(client, path, own, ttl, listener));
     }
 
     /**
@@ -198,7 +208,7 @@ public final class PersistentNode implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Void> closeAsync() {
         CompletableFuture<Void> closed = node.closeAsync();
-        var unused = closed.thenRun(() -> serial.execute(() -> absent(AbsentReason.CLOSED)));
+        var unused = closed.thenRun(() -> serial.execute(() -> onAbsent(AbsentReason.CLOSED)));
         return callbacks.result(closed);
     }
 
@@ -208,21 +218,8 @@ public final class PersistentNode implements AutoCloseable {
         var unused = closeAsync();
     }
 
-    private void onNotice(NodeNotice notice) {
-        if (notice instanceof NodeNotice.Present there) {
-            serial.execute(() -> present(there.snapshot().czxid()));
-        } else if (notice instanceof NodeNotice.Absent gone) {
-            if (gone.reason() == NodeNotice.Absence.TAKEN) {
-                LOG.info("another session owns the znode, the client waits until it is deleted path={}", path());
-            }
-            serial.execute(() -> absent(reasonOf(gone.reason())));
-        } else if (notice instanceof NodeNotice.GaveUp end && end.reason() == NodeNotice.Quit.CLIENT_CLOSED) {
-            serial.execute(() -> absent(AbsentReason.CLIENT_CLOSED));
-        }
-    }
-
     /** The machine also reports new data, which listeners do not hear of. */
-    private void present(long token) {
+    private void onPresent(long token) {
         if (!reportedPresent || token != reportedToken) {
             reportedPresent = true;
             reportedToken = token;
@@ -230,7 +227,7 @@ public final class PersistentNode implements AutoCloseable {
         }
     }
 
-    private void absent(AbsentReason reason) {
+    private void onAbsent(AbsentReason reason) {
         if (!ended) {
             ended = reason == AbsentReason.CLOSED || reason == AbsentReason.CLIENT_CLOSED;
             reportedPresent = false;
@@ -260,7 +257,7 @@ public final class PersistentNode implements AutoCloseable {
         }
     }
 
-    private static AbsentReason reasonOf(NodeNotice.Absence reason) {
+    private static AbsentReason reasonOf(Absence reason) {
         return switch (reason) {
             case SUSPENDED -> AbsentReason.SUSPENDED;
             case SESSION_LOST -> AbsentReason.SESSION_LOST;

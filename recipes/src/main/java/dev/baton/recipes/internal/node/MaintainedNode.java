@@ -1,22 +1,35 @@
 package dev.baton.recipes.internal.node;
 
+import dev.baton.data.CreateMode;
+import dev.baton.data.AddWatchMode;
+import dev.baton.client.error.NoNodeException;
+import dev.baton.client.Transaction;
+import dev.baton.client.WriteOptions;
+import dev.baton.client.DeleteOptions;
+import dev.baton.client.CreateResult;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.SafeLogger;
+import org.slf4j.Logger;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import dev.baton.recipes.internal.statemachine.NodeSnapshot;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
+import dev.baton.recipes.internal.statemachine.NodeEvents;
+import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
+import dev.baton.recipes.internal.statemachine.NodeCommands;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.statemachine.EphemeralNodeMachine;
-import dev.baton.recipes.internal.statemachine.ExternalEditMerger;
-import dev.baton.recipes.internal.statemachine.NodeInput;
-import dev.baton.recipes.internal.statemachine.NodeMachine;
-import dev.baton.recipes.internal.statemachine.NodeNotice;
-import dev.baton.recipes.internal.statemachine.SequentialNodeMachine;
 import dev.baton.recipes.internal.statemachine.TtlNodeMachine;
-import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -27,128 +40,119 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a znode and its data across sessions: an ephemeral one by an {@link EphemeralNodeMachine}, one with a time to
  * live by a {@link TtlNodeMachine}.
+ *
+ * <p>This class drives the machine: it sends the commands as requests, and passes on replies, watch events and session
+ * changes. It handles one event at a time, on the thread that delivers it: mostly the event loop.
  */
 public final class MaintainedNode {
-    /** The name that Curator uses. */
-    private static final String TOUCHED = "touch";
-
+    private static final Logger LOG = SafeLogger.of(MaintainedNode.class);
+    private static final CreateOptions EPHEMERAL = CreateOptions.of(CreateMode.EPHEMERAL);
+    private static final CreateOptions SEQUENTIAL = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL);
+    private static final byte[] NOTHING = {};
     private static final int REFRESHES_WITHIN_TTL = 2;
 
     private final BatonClient client;
-    private volatile String path;
-    private final Consumer<NodeNotice> listener;
+    private final Listener listener;
+    private final SerialExecutor serial = new SerialExecutor();
+    private final CompletableFuture<Void> established = new CompletableFuture<>();
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private final List<Pending> pending = new ArrayList<>(); // guarded by itself
     private byte[] desired; // guarded by pending
-    private final CompletableFuture<Void> established = new CompletableFuture<>();
-    private volatile @Nullable NodeDriver driver;
 
-    private volatile @Nullable ScheduledFuture<?> refresh;
+    // only tasks of serial use these
+    private final NodeEvents machine;
+    private final Map<Integer, ScheduledFuture<?>> pauses = new HashMap<>(4);
+    private @Nullable ListenerRegistration states;
+    private @Nullable ListenerRegistration watch;
+    private @Nullable ScheduledFuture<?> refresh;
 
+    // only tasks of serial write these
+    private volatile String path;
     private volatile boolean present;
     private volatile long czxid;
-    private volatile NodeNotice.@Nullable Absence absence;
+    private volatile @Nullable Absence absence;
+    private volatile @Nullable Throwable refusal;
 
     private record Pending(byte[] data, CompletableFuture<Void> done) {}
 
-    /** Decides about data that another client has written into the znode, as {@link ExternalEditMerger} does. */
-    @FunctionalInterface
-    public interface Editor {
+    /** Receives the reports of {@link NodeCommands}, one at a time. It must not run code of the user. */
+    public interface Listener {
+        /** Reports that the znode exists, and again when it has new data. */
+        default void present(long czxid) {}
+
+        /** Reports that the znode does not exist, or that the client cannot prove that it does. */
+        default void absent(Absence reason) {}
+
+        /** Does the same as {@link NodeCommands#declined}. */
+        default void declined(byte[] data, byte @Nullable [] kept) {}
+
         /**
-         * Decides about one edit. The driver makes one call at a time, in order with all other events of the znode.
+         * Does the same as {@link NodeCommands#edited}.
          *
-         * @param own as in {@link ExternalEditMerger}
-         * @param found the present data
          * @param agreed takes the returned data, under the lock that guards updates. So they include all earlier
          *     updates, which complete when the znode has the data
          */
-        byte[] edited(byte @Nullable [] own, byte[] found, Consumer<byte[]> agreed);
+        default byte @Nullable [] edited(byte @Nullable [] own, byte[] found, Consumer<byte[]> agreed) {
+            return null;
+        }
     }
 
-    private MaintainedNode(BatonClient client, String path, byte[] desired, Consumer<NodeNotice> listener) {
+    private MaintainedNode(
+            BatonClient client, String path, byte[] data, Listener listener, Function<NodeCommands, NodeEvents> machine) {
         this.client = ClientHooks.onEventLoop(client);
-        this.desired = desired;
         this.path = path;
+        this.desired = data;
         this.listener = listener;
+        this.machine = machine.apply(new Commands());
     }
 
     /**
-     * Starts to keep a znode.
+     * Starts to keep an ephemeral znode.
      *
      * @param takesOver as in {@link EphemeralNodeMachine}
-     * @param listener gets {@link NodeNotice.Present}, {@link NodeNotice.Absent} and {@link NodeNotice.Declined}, one
-     *     at a time
      */
-    public static MaintainedNode start(
-            BatonClient client, String path, byte[] data, boolean takesOver, Consumer<NodeNotice> listener) {
-        return start(new MaintainedNode(client, path, data, listener), path, new EphemeralNodeMachine(data, takesOver));
+    public static MaintainedNode start(BatonClient client, String path, byte[] data, boolean takesOver, Listener listener) {
+        return start(client, path, data, listener, out -> new EphemeralNodeMachine(out, path, data, takesOver, false));
     }
 
-    /** Does the same for a znode that the client takes over at the start, and that other clients may edit. */
-    public static MaintainedNode startEditable(
-            BatonClient client, String path, byte[] data, Editor editor, Consumer<NodeNotice> listener) {
-        MaintainedNode node = new MaintainedNode(client, path, data, listener);
-        return start(node, path, new EphemeralNodeMachine(data, true, node.edits(editor)));
+    /** Does the same for a znode that probably exists for a short time only, and that no other client creates. */
+    public static MaintainedNode startBrief(BatonClient client, String path, byte[] data, Listener listener) {
+        return start(client, path, data, listener, out -> new EphemeralNodeMachine(out, path, data, false, true));
     }
 
-    /**
-     * Does the same for a znode whose name ends in a number from the server, see {@link SequentialNodeMachine}.
-     *
-     * @param editor null to overwrite the data of other clients
-     */
-    public static MaintainedNode startSequential(
-            BatonClient client, String path, byte[] data, @Nullable Editor editor, Consumer<NodeNotice> listener) {
-        MaintainedNode node = new MaintainedNode(client, path, data, listener);
-        ExternalEditMerger merger = editor == null ? null : node.edits(editor);
-        SequentialNodeMachine presence =
-                new SequentialNodeMachine(UUID.randomUUID(), ZnodePath.name(path), data, merger);
-        return start(node, ZnodePath.parent(path), presence);
+    /** Does the same for a znode whose name ends in a number from the server. */
+    public static MaintainedNode startSequential(BatonClient client, String path, byte[] data, Listener listener) {
+        UUID id = UUID.randomUUID();
+        return start(client, path, data, listener, out -> EphemeralNodeMachine.sequential(out, path, data, id));
     }
 
     /**
      * Does the same for a znode that no session owns. The server removes it some time after the client has stopped to
-     * keep it, see {@link TtlNodeMachine}.
+     * keep it.
      *
      * @param ttl that time
      */
-    public static MaintainedNode startWithTtl(
-            BatonClient client, String path, byte[] data, Duration ttl, Consumer<NodeNotice> listener) {
-        MaintainedNode node = new MaintainedNode(client, path, data, listener);
-        start(node, path, new TtlNodeMachine(data, TOUCHED, ttl.toMillis()));
-        node.refreshAfter(ttl.dividedBy(REFRESHES_WITHIN_TTL));
+    public static MaintainedNode startWithTtl(BatonClient client, String path, byte[] data, Duration ttl, Listener listener) {
+        MaintainedNode node = start(client, path, data, listener, out -> new TtlNodeMachine(out, path, data, ttl.toMillis()));
+        node.tell(machine -> node.refreshAfter(ttl.dividedBy(REFRESHES_WITHIN_TTL)));
+        return node;
+    }
+
+    private static MaintainedNode start(
+            BatonClient client, String path, byte[] data, Listener listener, Function<NodeCommands, NodeEvents> machine) {
+        MaintainedNode node = new MaintainedNode(client, path, data, listener, machine);
+        node.tell(events -> {
+            node.states = ClientHooks.addListener(node.client, change -> node.tell(RecipeUtils.eventOf(change)));
+            RecipeUtils.firstEventOf(node.client).accept(events);
+        });
         return node;
     }
 
     private void refreshAfter(Duration interval) {
-        ScheduledFuture<?> next = RecipeTimer.after(interval, () -> {
-            driver().tell(new NodeInput.Changed());
+        refresh = RecipeTimer.after(interval, () -> tell(events -> {
             refreshAfter(interval);
-        });
-        refresh = next;
-        if (driver().finished().isDone()) {
-            next.cancel(false);
-        }
-    }
-
-    private ExternalEditMerger edits(Editor editor) {
-        return (own, found) -> editor.edited(own, found, this::adoptEdit);
-    }
-
-    /**
-     * Does the same for a znode that probably exists for a short time only, and that no other client creates, see
-     * {@link EphemeralNodeMachine}.
-     */
-    public static MaintainedNode startBrief(
-            BatonClient client, String path, byte[] data, Consumer<NodeNotice> listener) {
-        return start(
-                new MaintainedNode(client, path, data, listener), path, new EphemeralNodeMachine(data, false, true));
-    }
-
-    private static MaintainedNode start(MaintainedNode node, String about, NodeMachine machine) {
-        NodeDriver driver = NodeDriver.of(node.client, about, machine, node::onNotice);
-        node.driver = driver;
-        driver.start();
-        driver.finished().thenRun(node::ended);
-        return node;
+            events.changed();
+        }));
     }
 
     /** Returns the path of the znode. The path of a sequential znode has no number before the first creation. */
@@ -174,14 +178,9 @@ public final class MaintainedNode {
         return czxid;
     }
 
-    /** Returns the reason why the znode is absent; null if it is present or has never existed. */
-    public NodeNotice.@Nullable Absence absence() {
-        return present ? null : absence;
-    }
-
     /** Returns why the server refuses the znode; null if it does not. */
     public @Nullable Throwable refused() {
-        return absence() == NodeNotice.Absence.REFUSED ? refusal() : null;
+        return !present && absence == Absence.REFUSED ? refusal() : null;
     }
 
     /**
@@ -211,15 +210,13 @@ public final class MaintainedNode {
 
     /** Begins to write prepared data. */
     public void writePrepared() {
-        NodeDriver running = driver();
-        if (running.finished().isDone()) {
-            ended();
-        } else {
-            running.tell(() -> new NodeInput.Desired(desired()));
+        tell(events -> events.setData(desired()));
+        if (finished.isDone()) {
+            failPending();
         }
     }
 
-    /** Returns the newest data, which can be newer than the update that this input was made for. */
+    /** Returns the newest data, which can be newer than the update that the event was made for. */
     private byte[] desired() {
         synchronized (pending) {
             return desired;
@@ -239,49 +236,18 @@ public final class MaintainedNode {
      * @return completes when the znode is deleted, or is certain to end with its session
      */
     public CompletableFuture<Void> closeAsync() {
-        return closeAsync(new NodeInput.Stop());
+        return closeAsync(null);
     }
 
     /** Does the same, and writes final data right before the deletion. Watchers see them, unless connections break. */
-    public CompletableFuture<Void> closeAsync(byte[] finalData) {
-        return closeAsync(new NodeInput.Stop(finalData));
-    }
-
-    private CompletableFuture<Void> closeAsync(NodeInput.Stop stop) {
-        driver().tell(stop);
-        return driver().finished().copy();
-    }
-
-    private NodeDriver driver() {
-        return Objects.requireNonNull(driver);
-    }
-
-    private void onNotice(NodeNotice notice) {
-        if (notice instanceof NodeNotice.Named numbered) {
-            path = ZnodePath.child(ZnodePath.parent(path), numbered.name());
-        } else if (notice instanceof NodeNotice.Present there) {
-            czxid = there.snapshot().czxid();
-            present = true;
-            established.complete(null);
-            takeUpTo(there.snapshot().bytes()).forEach(one -> one.done().complete(null));
-        } else if (notice instanceof NodeNotice.Absent gone) {
-            present = false;
-            absence = gone.reason();
-            if (gone.reason() == NodeNotice.Absence.REFUSED) {
-                established.completeExceptionally(refusal());
-            }
-        }
-        listener.accept(notice);
-        if (notice instanceof NodeNotice.Declined refused) {
-            Throwable refusal = refusal();
-            takeUpTo(refused.data()).forEach(one -> one.done().completeExceptionally(refusal));
-        }
+    public CompletableFuture<Void> closeAsync(byte @Nullable [] finalData) {
+        tell(events -> events.stop(finalData));
+        return finished.copy();
     }
 
     private Throwable refusal() {
-        NodeDriver running = driver;
-        Throwable refusal = running == null ? null : running.refusal();
-        return refusal == null ? new IllegalStateException("refused: " + path) : refusal;
+        Throwable last = refusal;
+        return last == null ? new IllegalStateException("refused: " + path) : last;
     }
 
     /** Removes and returns the updates up to these data: later data have replaced those of earlier ones. */
@@ -300,9 +266,39 @@ public final class MaintainedNode {
         return reached;
     }
 
-    private void ended() {
-        RecipeUtils.cancel(refresh);
+    /** Passes an event to the machine, after all earlier ones. */
+    private void tell(Consumer<? super NodeEvents> event) {
+        serial.execute(() -> {
+            try {
+                if (!finished.isDone()) {
+                    event.accept(machine);
+                }
+            } catch (Throwable e) {
+                // Code of the user threw, for example for a request. No reply to that request will come.
+                LOG.warn("the client no longer keeps a znode path={}", path, e);
+                refusal = e;
+                end();
+            }
+        });
+    }
+
+    private void end() {
         present = false;
+        close(states);
+        close(watch);
+        RecipeUtils.cancel(refresh);
+        pauses.values().forEach(RecipeUtils::cancel);
+        finished.complete(null);
+        failPending();
+    }
+
+    private static void close(@Nullable ListenerRegistration registration) {
+        if (registration != null) {
+            registration.close();
+        }
+    }
+
+    private void failPending() {
         List<Pending> left;
         synchronized (pending) {
             left = List.copyOf(pending);
@@ -313,5 +309,170 @@ public final class MaintainedNode {
                 : new CancellationException("no longer announced: " + path);
         left.forEach(one -> one.done().completeExceptionally(end));
         established.completeExceptionally(end);
+    }
+
+    /** Executes the commands of the machine, which calls it in tasks of {@link #serial}. */
+    private final class Commands implements NodeCommands {
+        @Override
+        public void watch(int ticket, String target) {
+            // The event enters the queue twice. So it cannot overtake a reply that arrived while the request was sent.
+            var added = client.addWatchAsync(
+                    target, AddWatchMode.PERSISTENT, event -> serial.execute(() -> tell(NodeEvents::changed)));
+            onReply(ticket, added, (events, registration) -> {
+                close(watch);
+                watch = registration;
+                events.watching(ticket);
+            });
+            added.thenAccept(registration -> serial.execute(() -> {
+                if (finished.isDone()) {
+                    registration.close();
+                }
+            }));
+        }
+
+        @Override
+        public void read(int ticket, String target, boolean sync) {
+            onReply(ticket, NodeWatch.readDataAsync(client, target, sync), (events, node) -> events.seen(ticket, node));
+        }
+
+        @Override
+        public void list(int ticket, String target, boolean sync) {
+            onReply(ticket, NodeWatch.readChildrenAsync(client, target, sync), (events, node) -> events.seen(ticket, node));
+        }
+
+        @Override
+        public void create(int ticket, String target, byte[] data) {
+            onCreated(ticket, client.createAsync(target, data, EPHEMERAL.withParents()));
+        }
+
+        @Override
+        public void createSequential(int ticket, String prefix, byte[] data, Consumer<String> named) {
+            onReply(ticket, client.createAsync(prefix, data, SEQUENTIAL.withParents()), (events, created) -> {
+                named.accept(created.path());
+                events.done(ticket, NodeSnapshot.of(created.stat()));
+            });
+        }
+
+        @Override
+        public void createWithTtl(int ticket, String target, byte[] data, long ttlMillis, @Nullable String child) {
+            CreateOptions options = CreateOptions.of(CreateMode.PERSISTENT_WITH_TTL).withTtl(Duration.ofMillis(ttlMillis));
+            Transaction alone = client.transaction().create(target, data, options);
+            var created = (child == null ? alone : alone.create(child, NOTHING, options))
+                    .commitAsync()
+                    .thenApply(result -> result.created(0))
+                    .exceptionallyCompose(error -> child != null && RecipeUtils.unwrapped(error) instanceof NoNodeException
+                            ? createWithParents(target, data, child, options)
+                            : CompletableFuture.failedFuture(error));
+            onCreated(ticket, created);
+        }
+
+        /**
+         * Creates the znodes one after the other, because a transaction cannot create missing parents. If the second
+         * creation fails, the first znode ends with its time to live.
+         */
+        private CompletableFuture<CreateResult> createWithParents(
+                String target, byte[] data, String child, CreateOptions options) {
+            return client.createAsync(target, data, options.withParents())
+                    .thenCompose(made -> client.createAsync(child, NOTHING, options).thenApply(created -> made));
+        }
+
+        @Override
+        public void write(int ticket, String target, byte[] data, int version) {
+            var written = client.setDataAsync(target, data, WriteOptions.DEFAULT.withVersion(version));
+            onReply(ticket, written, (events, stat) -> events.done(ticket, NodeSnapshot.of(stat)));
+        }
+
+        @Override
+        public void delete(int ticket, String target, int version) {
+            var deleted = client.deleteAsync(target, DeleteOptions.DEFAULT.withVersion(version));
+            onReply(ticket, deleted, (events, nothing) -> events.done(ticket, NodeSnapshot.MISSING));
+        }
+
+        @Override
+        public void replace(int ticket, String target, byte[] data, int version) {
+            Transaction both = client.transaction().delete(target, version).create(target, data, EPHEMERAL);
+            onCreated(ticket, both.commitAsync().thenApply(result -> result.created(1)));
+        }
+
+        private void onCreated(int ticket, CompletableFuture<CreateResult> request) {
+            onReply(ticket, request, (events, created) -> events.done(ticket, NodeSnapshot.of(created.stat())));
+        }
+
+        private <T> void onReply(int ticket, CompletableFuture<T> request, BiConsumer<NodeEvents, T> success) {
+            request.whenComplete((value, error) -> tell(events -> {
+                if (error == null) {
+                    success.accept(events, value);
+                    return;
+                }
+                Throwable cause = RecipeUtils.unwrapped(error);
+                NodeFailure failure = RecipeUtils.failureOf(cause);
+                if (RecipeUtils.isFinal(cause)) {
+                    events.clientClosed();
+                } else {
+                    refusal = failure == NodeFailure.REFUSED ? cause : refusal;
+                    events.failed(ticket, failure);
+                }
+            }));
+        }
+
+        @Override
+        public void pause(int ticket, int attempt) {
+            Runnable over = () -> tell(events -> {
+                pauses.remove(ticket);
+                events.pauseOver(ticket);
+            });
+            pauses.put(ticket, RecipeTimer.afterNanos(RecipeTimer.pauseNanos(attempt), over));
+        }
+
+        @Override
+        public byte @Nullable [] edited(byte @Nullable [] own, byte[] found) {
+            return listener.edited(own, found, MaintainedNode.this::adoptEdit);
+        }
+
+        @Override
+        public void named(String wholePath) {
+            path = wholePath;
+        }
+
+        @Override
+        public void present(NodeSnapshot snapshot) {
+            LOG.debug("present path={} {}", path, snapshot);
+            czxid = snapshot.czxid();
+            present = true;
+            established.complete(null);
+            takeUpTo(snapshot.bytes()).forEach(one -> one.done().complete(null));
+            report(() -> listener.present(snapshot.czxid()));
+        }
+
+        @Override
+        public void absent(Absence reason) {
+            LOG.debug("absent path={} reason={}", path, reason);
+            present = false;
+            absence = reason;
+            if (reason == Absence.REFUSED) {
+                established.completeExceptionally(refusal());
+            }
+            report(() -> listener.absent(reason));
+        }
+
+        @Override
+        public void declined(byte[] data, byte @Nullable [] kept) {
+            report(() -> listener.declined(data, kept));
+            takeUpTo(data).forEach(one -> one.done().completeExceptionally(refusal()));
+        }
+
+        /** Calls the listener. Its exception does not end the machine. */
+        private void report(Runnable call) {
+            try {
+                call.run();
+            } catch (Throwable e) {
+                LOG.warn("a recipe threw an exception path={}", path, e);
+            }
+        }
+
+        @Override
+        public void finished() {
+            end();
+        }
     }
 }

@@ -42,14 +42,8 @@ import org.slf4j.Logger;
  */
 public final class NodeDriver {
     private static final Logger LOG = SafeLogger.of(NodeDriver.class);
-    private static final CreateOptions EPHEMERAL =
-            CreateOptions.of(CreateMode.EPHEMERAL).withParents();
-    private static final CreateOptions SEQUENTIAL =
-            CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL).withParents();
     private static final CreateOptions PERSISTENT =
             CreateOptions.of(CreateMode.PERSISTENT).withParents();
-
-    private static final byte[] NOTHING = {};
 
     private final BatonClient client;
     private final String path;
@@ -121,11 +115,6 @@ public final class NodeDriver {
         serial.execute(() -> step(input));
     }
 
-    /** Does the same as {@link #tell(NodeInput)}. The driver asks for the input when it handles it. */
-    void tell(Supplier<NodeInput> nextInput) {
-        serial.execute(() -> step(nextInput.get()));
-    }
-
     private void begin() {
         states = ClientHooks.addListener(client, change -> tell(inputOf(change)));
         ConnectionState state = client.state();
@@ -186,15 +175,7 @@ public final class NodeDriver {
             case WATCH -> watch(((NodeOutput.Watch) output).ticket(), target);
             case READ -> read((NodeOutput.Read) output, target);
             case CREATE -> create((NodeOutput.Create) output, target);
-            case CREATE_WITH_TTL -> createWithTtl((NodeOutput.CreateWithTtl) output, target);
             case WRITE -> write((NodeOutput.Write) output, target);
-            case REMOVE -> remove((NodeOutput.Remove) output, target);
-            case REPLACE -> replace((NodeOutput.Replace) output, target);
-            case FOR_CHILD -> {
-                NodeOutput.ForChild forChild = (NodeOutput.ForChild) output;
-                execute(forChild.output(), ZnodePath.child(target, forChild.name()));
-            }
-            case CREATE_SEQUENTIAL -> createSequential((NodeOutput.CreateSequential) output);
             case PAUSE -> pause((NodeOutput.Pause) output);
             case NOTIFY -> tellRecipe(((NodeOutput.Notify) output).notice());
             case FINISHED -> end();
@@ -235,67 +216,21 @@ public final class NodeDriver {
 
     private void read(NodeOutput.Read command, String target) {
         int ticket = command.ticket();
-        CompletableFuture<?> synced =
-                command.confirmed() ? client.syncAsync(target) : CompletableFuture.completedFuture(target);
-        CompletableFuture<NodeSnapshot> read = switch (command.form()) {
-            case DATA -> client.getDataAsync(target).thenApply(NodeDriver::view);
-            case CHILDREN ->
-                client.getChildrenAsync(target).thenApply(children -> view(children.stat(), null, children.names()));
-        };
-        read.whenComplete((snapshot, error) -> synced.whenComplete((done, syncError) -> {
-            Throwable failure = syncError == null ? error : syncError;
-            if (failure != null && RecipeUtils.unwrapped(failure) instanceof NoNodeException && syncError == null) {
-                tell(new NodeInput.Seen(ticket, NodeSnapshot.MISSING));
-            } else {
-                answer(ticket, failure, () -> new NodeInput.Seen(ticket, snapshot));
-            }
-        }));
+        (command.form() == NodeOutput.Form.DATA
+                        ? NodeWatch.readDataAsync(client, target, command.confirmed())
+                        : NodeWatch.readChildrenAsync(client, target, command.confirmed()))
+                .whenComplete((snapshot, error) -> answer(ticket, error, () -> new NodeInput.Seen(ticket, snapshot)));
     }
 
     private void create(NodeOutput.Create command, String target) {
         int ticket = command.ticket();
         sends(ticket);
-        client.createAsync(target, command.data(), command.ephemeral() ? EPHEMERAL : PERSISTENT)
+        client.createAsync(target, command.data(), PERSISTENT)
                 .whenComplete((made, error) -> answer(ticket, error, () -> done(ticket, made)));
-    }
-
-    private void createWithTtl(NodeOutput.CreateWithTtl command, String target) {
-        int ticket = command.ticket();
-        CreateOptions options =
-                CreateOptions.of(CreateMode.PERSISTENT_WITH_TTL).withTtl(Duration.ofMillis(command.ttlMillis()));
-        Transaction alone = client.transaction().create(target, command.data(), options);
-        String child = command.child() == null ? null : ZnodePath.child(target, command.child());
-        (child == null ? alone : alone.create(child, NOTHING, options))
-                .commitAsync()
-                .thenApply(result -> result.created(0))
-                .exceptionallyCompose(error -> child != null && RecipeUtils.unwrapped(error) instanceof NoNodeException
-                        ? createWithParents(target, command.data(), child, options)
-                        : CompletableFuture.failedFuture(error))
-                .whenComplete((made, error) -> answer(ticket, error, () -> done(ticket, made)));
-    }
-
-    /**
-     * Creates the znodes one after the other, because a transaction cannot create missing parents. If the second
-     * creation fails, the first znode ends with its time to live.
-     */
-    private CompletableFuture<CreateResult> createWithParents(
-            String target, byte[] data, String child, CreateOptions options) {
-        return client.createAsync(target, data, options.withParents())
-                .thenCompose(made -> client.createAsync(child, NOTHING, options).thenApply(created -> made));
-    }
-
-    private void createSequential(NodeOutput.CreateSequential command) {
-        int ticket = command.creation().ticket();
-        client.createAsync(
-                        ZnodePath.child(path, command.prefix()),
-                        command.creation().data(),
-                        SEQUENTIAL)
-                .whenComplete((made, error) -> answer(
-                        ticket, error, () -> new NodeInput.Numbered(ZnodePath.name(made.path()), done(ticket, made))));
     }
 
     private static NodeInput.Done done(int ticket, CreateResult made) {
-        return new NodeInput.Done(ticket, view(made.stat(), null, List.of()));
+        return new NodeInput.Done(ticket, NodeSnapshot.of(made.stat()));
     }
 
     private void write(NodeOutput.Write command, String target) {
@@ -303,23 +238,7 @@ public final class NodeDriver {
         sends(ticket);
         client.setDataAsync(target, command.data(), WriteOptions.DEFAULT.withVersion(command.version()))
                 .whenComplete((stat, error) ->
-                        answer(ticket, error, () -> new NodeInput.Done(ticket, view(stat, null, List.of()))));
-    }
-
-    private void remove(NodeOutput.Remove command, String target) {
-        int ticket = command.ticket();
-        client.deleteAsync(target, DeleteOptions.DEFAULT.withVersion(command.version()))
-                .whenComplete(
-                        (done, error) -> answer(ticket, error, () -> new NodeInput.Done(ticket, NodeSnapshot.MISSING)));
-    }
-
-    private void replace(NodeOutput.Replace command, String target) {
-        int ticket = command.ticket();
-        client.transaction()
-                .delete(target, command.version())
-                .create(target, command.data(), CreateOptions.of(CreateMode.EPHEMERAL))
-                .commitAsync()
-                .whenComplete((result, error) -> answer(ticket, error, () -> done(ticket, result.created(1))));
+                        answer(ticket, error, () -> new NodeInput.Done(ticket, NodeSnapshot.of(stat))));
     }
 
     private void sends(int ticket) {
@@ -369,14 +288,5 @@ public final class NodeDriver {
             refusal = error;
         }
         step(new NodeInput.Failed(ticket, failure));
-    }
-
-    static NodeSnapshot view(NodeData node) {
-        return view(node.stat(), node.data(), List.of());
-    }
-
-    private static NodeSnapshot view(Stat stat, byte @Nullable [] data, List<String> children) {
-        return new NodeSnapshot(
-                true, data, children, stat.version(), stat.czxid(), stat.mzxid(), stat.mtime(), stat.ephemeralOwner());
     }
 }

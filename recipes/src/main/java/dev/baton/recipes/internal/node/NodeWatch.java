@@ -1,5 +1,7 @@
 package dev.baton.recipes.internal.node;
 
+import java.util.List;
+import dev.baton.client.NodeData;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ReadOptions;
 import dev.baton.client.error.NoNodeException;
@@ -72,24 +74,40 @@ public final class NodeWatch {
     /** Does the same as {@link #readAsync(BatonClient, String)} within a time. */
     public static CompletableFuture<NodeSnapshot> readAsync(BatonClient client, String path, Duration timeout) {
         BatonClient onLoop = ClientHooks.onEventLoop(client);
-        return read(onLoop, path, onLoop.syncAsync(path, timeout), ReadOptions.DEFAULT.withTimeout(timeout));
+        CompletableFuture<Void> synced = onLoop.syncAsync(path, timeout);
+        return snapshot(synced, onLoop.getDataAsync(path, ReadOptions.DEFAULT.withTimeout(timeout)).thenApply(NodeWatch::of));
     }
 
-    private static CompletableFuture<NodeSnapshot> read(
-            BatonClient client, String path, CompletableFuture<Void> synced, ReadOptions reading) {
+    /** Reads the data of a znode, which need not exist; with {@code sync}, the result includes all earlier commits. */
+    static CompletableFuture<NodeSnapshot> readDataAsync(BatonClient client, String path, boolean sync) {
+        CompletableFuture<?> synced = RecipeUtils.syncIf(sync, client, path);
+        return snapshot(synced, client.getDataAsync(path).thenApply(NodeWatch::of));
+    }
+
+    /** Does the same for the children of a znode. */
+    static CompletableFuture<NodeSnapshot> readChildrenAsync(BatonClient client, String path, boolean sync) {
+        CompletableFuture<?> synced = RecipeUtils.syncIf(sync, client, path);
+        return snapshot(synced, client.getChildrenAsync(path).thenApply(list -> NodeSnapshot.of(list.stat(), null, list.names())));
+    }
+
+    private static NodeSnapshot of(NodeData node) {
+        return NodeSnapshot.of(node.stat(), node.data(), List.of());
+    }
+
+    /** Returns the result of a read, which counts only if the sync before it has succeeded. */
+    private static CompletableFuture<NodeSnapshot> snapshot(CompletableFuture<?> synced, CompletableFuture<NodeSnapshot> read) {
         CompletableFuture<NodeSnapshot> result = new CompletableFuture<>();
-        client.getDataAsync(path, reading)
-                .whenComplete((node, error) -> synced.whenComplete((done, syncError) -> {
-                    if (syncError != null) {
-                        result.completeExceptionally(syncError);
-                    } else if (error instanceof NoNodeException) {
-                        result.complete(NodeSnapshot.MISSING);
-                    } else if (error != null) {
-                        result.completeExceptionally(error);
-                    } else {
-                        result.complete(NodeDriver.view(node));
-                    }
-                }));
+        read.whenComplete((snapshot, error) -> synced.whenComplete((done, syncError) -> {
+            if (syncError != null) {
+                result.completeExceptionally(syncError);
+            } else if (error == null) {
+                result.complete(snapshot);
+            } else if (RecipeUtils.unwrapped(error) instanceof NoNodeException) {
+                result.complete(NodeSnapshot.MISSING);
+            } else {
+                result.completeExceptionally(RecipeUtils.unwrapped(error));
+            }
+        }));
         return result;
     }
 

@@ -1,5 +1,7 @@
 package dev.baton.recipes.internal.node;
 
+import dev.baton.client.event.ConnectionStateChange;
+import dev.baton.recipes.internal.statemachine.SessionEvents;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ConnectionDiagnostics;
 import dev.baton.client.CreateOptions;
@@ -97,6 +99,33 @@ public final class RecipeUtils {
             return known.retryable() ? NodeFailure.TRANSIENT : NodeFailure.REFUSED;
         }
         return NodeFailure.REFUSED;
+    }
+
+    /** Returns the event for a change of the client's state. */
+    public static Consumer<SessionEvents> eventOf(ConnectionStateChange change) {
+        return switch (change.current()) {
+            case CONNECTED -> events -> events.sessionUp(change.newSessionId());
+            case CONNECTING, SUSPENDED, READ_ONLY -> SessionEvents::sessionDown;
+            case LOST -> events -> events.sessionLost(change.oldSessionId());
+            case AUTH_FAILED, CLOSED -> SessionEvents::clientClosed;
+        };
+    }
+
+    /** Returns the event for the present state of a client. Add the listener for later changes first. */
+    public static Consumer<SessionEvents> firstEventOf(BatonClient client) {
+        ConnectionState state = client.state();
+        long session = client.sessionId();
+        if (state.isFinal()) {
+            return SessionEvents::clientClosed;
+        }
+        return state == ConnectionState.CONNECTED && session != 0
+                ? events -> events.sessionUp(session)
+                : SessionEvents::sessionDown;
+    }
+
+    /** Sends a sync before the read that follows, if it is needed. The read counts only if the sync succeeds. */
+    public static CompletableFuture<?> syncIf(boolean needed, BatonClient client, String path) {
+        return needed ? client.syncAsync(path) : CompletableFuture.completedFuture(path);
     }
 
     /** Returns the result of a call. If the call throws, for example because of user code, returns a failed future. */

@@ -125,7 +125,7 @@ public final class CasLoop implements NodeMachine {
                 }
             }
             case STOP -> quit(Quit.STOPPED, out);
-            case WATCHING, CHANGED, NUMBERED, DESIRED ->
+            case WATCHING, CHANGED ->
                 throw new IllegalArgumentException("a change does not expect this input: " + input);
         }
         proceed(out);
@@ -277,7 +277,7 @@ public final class CasLoop implements NodeMachine {
         if (known.exists()) {
             out.add(new NodeOutput.Write(writeTicket, next, known.version()));
         } else {
-            out.add(new NodeOutput.Create(writeTicket, next, false));
+            out.add(new NodeOutput.Create(writeTicket, next));
         }
     }
 

@@ -1,7 +1,8 @@
 package dev.baton.recipes.internal.statemachine;
 
-import dev.baton.recipes.internal.statemachine.NodeNotice.Absence;
-import dev.baton.recipes.internal.statemachine.NodeNotice.Quit;
+import java.util.UUID;
+import dev.baton.wire.path.ZnodePath;
+import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   missing                          --> create
- *   of this session, other data      --> write at its version; edits of others go to ExternalEditMerger
+ *   of this session, other data      --> write at its version; the driver decides about edits of others
  *   of this session, wanted data     --> present
  *   of an earlier own session         --> delete and create in one transaction, at its version
  *   of another client                --> at the start, the same if takesOver is set; otherwise wait
@@ -27,10 +28,13 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>A znode of an earlier session</b> never counts as present, because it ends with that session.
  *   <li><b>Another client's znode</b> is replaced once at most, at the start. The other client does not replace it
  *       back, so that two processes with the same name do not take turns for ever.
- *   <li><b>Data of another client</b> are overwritten, unless {@link ExternalEditMerger} accepts them. Accepted data
+ *   <li><b>Data of another client</b> are overwritten, unless {@link NodeCommands#edited} accepts them. Accepted data
  *       are the wanted ones from then on, also in later sessions.
- *   <li><b>Data that the server refuses</b> are reported as {@link NodeNotice.Declined}, and the znode keeps the old
+ *   <li><b>Data that the server refuses</b> are reported by {@link NodeCommands#declined}, and the znode keeps the old
  *       ones. If there are none, the machine tries again, less and less often.
+ *   <li><b>A sequential znode</b> has no name before its creation. After a lost reply, the machine finds it among the
+ *       children by its unique prefix. After a loss or a deletion, it creates the znode again with the same name. A
+ *       late creation of a lost session can produce another znode, which ends with that session.
  *   <li><b>Brief machines</b> set their watch late. A znode that exists for less than a quarter of a second needs no
  *       watch. So it causes no events for its own creation and deletion. The first read after the watch finds earlier
  *       changes.
@@ -39,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Stop</b> waits for the command under way, so that a late creation leaves no znode.
  * </ul>
  */
-public final class EphemeralNodeMachine implements NodeMachine {
+public final class EphemeralNodeMachine implements NodeEvents {
     private static final int NONE = 0;
     private static final int FORMER_SESSIONS_MAX = 64;
     private static final int CONFLICTS_AT_ONCE_MAX = 3;
@@ -47,16 +51,18 @@ public final class EphemeralNodeMachine implements NodeMachine {
     /** The number of attempts that corresponds to a pause of 160 to 320 ms. */
     private static final int OWN_WATCH_DELAY_ATTEMPT = 5;
 
+    private final NodeCommands commands;
     private final boolean takesOver;
     private final boolean brief;
+    private boolean sequential;
 
-    /** Whether the znode has no name before its creation, so that the machine cannot watch it. */
-    private final boolean numbered;
+    /** The path of the znode, or that of its parent while {@link #unnamed} is not null. */
+    private String path;
 
-    private final @Nullable ExternalEditMerger merger;
+    /** The prefix of a sequential znode whose name the machine does not know yet; otherwise null. */
+    private @Nullable OwnNode unnamed;
 
     private byte[] desired;
-    private boolean started;
     private boolean up;
     private boolean stopping;
 
@@ -66,9 +72,6 @@ public final class EphemeralNodeMachine implements NodeMachine {
     private boolean done;
     private long session;
     private final List<Long> formerSessions = new ArrayList<>();
-
-    /** Whether the znode has a name now. */
-    private boolean named;
 
     private boolean watching;
     private int lastTicket;
@@ -101,10 +104,10 @@ public final class EphemeralNodeMachine implements NodeMachine {
     private boolean doubtful;
     private boolean everPresent;
 
-    /** The last notice. */
+    /** Whether the last report said that the znode is present. */
     private boolean toldPresent;
 
-    /** Whether the last notice reported a disconnection, so that the state of the znode is still to report. */
+    /** Whether the last report was about a disconnection, so that the state of the znode is still to report. */
     private boolean toldSuspended;
 
     /** Whether to report the znode after the next read, although it was reported as present. */
@@ -115,99 +118,34 @@ public final class EphemeralNodeMachine implements NodeMachine {
     private boolean toldDeclined;
 
     /**
-     * Returns a machine that has not started.
+     * Creates a machine, which begins when the session is up.
      *
      * @param takesOver whether to replace a znode that exists at the start, as one of a former session of this process
-     */
-    public EphemeralNodeMachine(byte[] desired, boolean takesOver) {
-        this(desired, takesOver, false, false, null);
-    }
-
-    /** Does the same for a znode that other clients can edit. */
-    public EphemeralNodeMachine(byte[] desired, boolean takesOver, ExternalEditMerger merger) {
-        this(desired, takesOver, false, false, merger);
-    }
-
-    /**
-     * Does the same as {@link #EphemeralNodeMachine(byte[], boolean)}.
-     *
      * @param brief whether the znode probably exists for a short time only
      */
-    public EphemeralNodeMachine(byte[] desired, boolean takesOver, boolean brief) {
-        this(desired, takesOver, brief, false, null);
-    }
-
-    /** Returns a machine for a {@link SequentialNodeMachine}. */
-    static EphemeralNodeMachine numbered(byte[] desired, @Nullable ExternalEditMerger merger) {
-        return new EphemeralNodeMachine(desired, false, false, true, merger);
-    }
-
-    private EphemeralNodeMachine(
-            byte[] desired, boolean takesOver, boolean brief, boolean numbered, @Nullable ExternalEditMerger merger) {
+    public EphemeralNodeMachine(NodeCommands commands, String path, byte[] desired, boolean takesOver, boolean brief) {
+        this.commands = commands;
+        this.path = path;
         this.desired = desired;
-        this.merger = merger;
         this.takesOver = takesOver;
         this.brief = brief;
-        this.numbered = numbered;
-        this.named = !numbered;
         this.watchesOwnNode = !brief;
     }
 
-    @Override
-    public void step(NodeInput input, List<NodeOutput> out) {
-        if (done) {
-            return;
-        }
-        switch (input.kind()) {
-            case START -> {
-                started = true;
-                if (brief) {
-                    ownWatchDelayTicket = ++lastTicket;
-                    out.add(new NodeOutput.Pause(ownWatchDelayTicket, OWN_WATCH_DELAY_ATTEMPT, false));
-                }
-            }
-            case SESSION_UP -> onSessionUp(((NodeInput.SessionUp) input).sessionId());
-            case SESSION_DOWN -> {
-                up = false;
-                absent(Absence.SUSPENDED, out);
-            }
-            case SESSION_LOST -> onSessionLost(((NodeInput.SessionLost) input).sessionId(), out);
-            case CLIENT_CLOSED -> onClientClosed(out);
-            case WATCHING -> onWatching(((NodeInput.Watching) input).ticket());
-            case CHANGED -> {
-                if (workTicket == NONE) {
-                    fresh = false;
-                }
-            }
-            case SEEN -> onSeen((NodeInput.Seen) input, out);
-            case DONE -> onDone((NodeInput.Done) input);
-            case FAILED -> onFailed((NodeInput.Failed) input, out);
-            case PAUSE_OVER -> {
-                int ticket = ((NodeInput.PauseOver) input).ticket();
-                watchesOwnNode |= ticket == ownWatchDelayTicket;
-                if (ticket == pauseTicket) {
-                    pauseTicket = NONE;
-                } else if (ticket == watchPauseTicket) {
-                    watchPauseTicket = NONE;
-                }
-            }
-            case DESIRED -> {
-                desired = ((NodeInput.Desired) input).data();
-                tellsAgain = true;
-                toldDeclined = false;
-            }
-            case STOP -> {
-                finalData = stopping ? finalData : ((NodeInput.Stop) input).finalData();
-                stopping = true;
-                pauseTicket = NONE;
-            }
-            case NUMBERED ->
-                throw new IllegalArgumentException("an ephemeral znode does not expect this input: " + input);
-        }
-        reconcile(out);
+    /** Returns a machine for a znode whose name has a unique id, the last segment of the path, and a number. */
+    public static EphemeralNodeMachine sequential(NodeCommands commands, String path, byte[] desired, UUID id) {
+        var machine = new EphemeralNodeMachine(commands, ZnodePath.parent(path), desired, false, false);
+        machine.sequential = true;
+        machine.unnamed = OwnNode.first(id, ZnodePath.name(path), null);
+        return machine;
     }
 
-    private void onSessionUp(long sessionId) {
+    @Override
+    public void sessionUp(long sessionId) {
+        if (brief && ownWatchDelayTicket == NONE) {
+            ownWatchDelayTicket = ++lastTicket;
+            commands.pause(ownWatchDelayTicket, OWN_WATCH_DELAY_ATTEMPT);
+        }
         if (session != sessionId) {
             remember(session);
             watching = false;
@@ -220,20 +158,27 @@ public final class EphemeralNodeMachine implements NodeMachine {
         watchFailures = 0;
         watchPauseTicket = NONE;
         pauseTicket = NONE;
+        reconcile();
     }
 
-    private void onSessionLost(long sessionId, List<NodeOutput> out) {
-        if (session != 0 && session != sessionId) {
-            remember(sessionId);
-            return;
-        }
-        remember(sessionId);
-        session = 0;
+    @Override
+    public void sessionDown() {
         up = false;
-        watching = false;
-        watchTicket = NONE;
-        fresh = false;
-        absent(Absence.SESSION_LOST, out);
+        absent(Absence.SUSPENDED);
+    }
+
+    @Override
+    public void sessionLost(long sessionId) {
+        remember(sessionId);
+        if (session == 0 || session == sessionId) {
+            session = 0;
+            up = false;
+            watching = false;
+            watchTicket = NONE;
+            fresh = false;
+            absent(Absence.SESSION_LOST);
+        }
+        reconcile();
     }
 
     private void remember(long sessionId) {
@@ -245,86 +190,138 @@ public final class EphemeralNodeMachine implements NodeMachine {
         }
     }
 
-    private void onClientClosed(List<NodeOutput> out) {
-        absent(Absence.CLIENT_CLOSED, out);
-        out.add(new NodeOutput.Notify(new NodeNotice.GaveUp(Quit.CLIENT_CLOSED)));
-        finish(out);
+    @Override
+    public void clientClosed() {
+        tellAbsent(Absence.CLIENT_CLOSED);
+        finish();
     }
 
-    private void onWatching(int ticket) {
-        if (ticket == watchTicket && ticket != NONE) {
+    @Override
+    public void setData(byte[] data) {
+        desired = data;
+        tellsAgain = true;
+        toldDeclined = false;
+        reconcile();
+    }
+
+    @Override
+    public void stop(byte @Nullable [] lastData) {
+        finalData = stopping ? finalData : lastData;
+        stopping = true;
+        pauseTicket = NONE;
+        reconcile();
+    }
+
+    @Override
+    public void watching(int ticket) {
+        if (ticket == watchTicket) {
             watchTicket = NONE;
             watching = true;
             watchFailures = 0;
         }
+        reconcile();
     }
 
-    private void onSeen(NodeInput.Seen seen, List<NodeOutput> out) {
-        if (seen.ticket() != workTicket || workTicket == NONE) {
+    @Override
+    public void changed() {
+        if (workTicket == NONE) {
+            fresh = false;
+        }
+        reconcile();
+    }
+
+    @Override
+    public void pauseOver(int ticket) {
+        watchesOwnNode |= ticket == ownWatchDelayTicket;
+        if (ticket == pauseTicket) {
+            pauseTicket = NONE;
+        } else if (ticket == watchPauseTicket) {
+            watchPauseTicket = NONE;
+        }
+        reconcile();
+    }
+
+    @Override
+    public void seen(int ticket, NodeSnapshot snapshot) {
+        if (ticket != workTicket) {
             return;
         }
-        answered(seen.snapshot());
+        String found = unnamed == null ? null : unnamed.among(snapshot.children());
+        if (found != null) {
+            named(ZnodePath.child(path, found));
+            commands.read(ticket, path, doubtful || workIsLast);
+            return;
+        }
+        answered(unnamed == null ? snapshot : NodeSnapshot.MISSING);
         doubtful = false;
         if (!known.exists() && everPresent && !stopping) {
-            absent(Absence.DELETED, out);
+            absent(Absence.DELETED);
         }
+        reconcile();
     }
 
-    private void onDone(NodeInput.Done answer) {
-        if (answer.ticket() == workTicket && workTicket != NONE) {
-            answered(answer.snapshot().exists() ? answer.snapshot().withData(workData) : answer.snapshot());
+    private void named(String wholePath) {
+        path = wholePath;
+        unnamed = null;
+        commands.named(path);
+    }
+
+    @Override
+    public void done(int ticket, NodeSnapshot snapshot) {
+        if (ticket == workTicket) {
+            answered(snapshot.exists() ? snapshot.withData(workData) : snapshot);
         }
+        reconcile();
     }
 
     /** Handles a reply. If the session has changed since the command, the reply can be out of date. */
     private void answered(NodeSnapshot snapshot) {
         workTicket = NONE;
         known = snapshot;
-        named |= snapshot.exists();
         fresh = workSession == session;
         if (snapshot.owner() == session && snapshot.holds(workData)) {
             own = workData;
         }
     }
 
-    private void onFailed(NodeInput.Failed failed, List<NodeOutput> out) {
-        if (failed.ticket() == NONE) {
-            return;
-        }
-        if (failed.ticket() == watchTicket) {
+    @Override
+    public void failed(int ticket, NodeFailure failure) {
+        if (ticket == watchTicket) {
             watchTicket = NONE;
             watchPauseTicket = ++lastTicket;
-            out.add(new NodeOutput.Pause(watchPauseTicket, ++watchFailures, false));
-            return;
+            commands.pause(watchPauseTicket, ++watchFailures);
+        } else if (ticket == workTicket) {
+            workFailed(failure);
         }
-        if (failed.ticket() != workTicket) {
-            return;
-        }
+        reconcile();
+    }
+
+    private void workFailed(NodeFailure failure) {
         workTicket = NONE;
         fresh = false;
-        doubtful |= failed.failure() == NodeFailure.OUTCOME_UNKNOWN;
-        switch (failed.failure()) {
+        doubtful |= failure == NodeFailure.OUTCOME_UNKNOWN;
+        switch (failure) {
             case CONFLICT, OUTCOME_UNKNOWN -> {
                 // The next read shows the state. The pause prevents a fast loop if this fails again and again.
                 if (++conflicts > CONFLICTS_AT_ONCE_MAX) {
-                    pause(out);
+                    pause();
                 }
             }
-            case TRANSIENT -> pause(out);
-            case REFUSED -> refused(out);
+            case TRANSIENT -> pause();
+            case REFUSED -> refused();
         }
     }
 
-    private void refused(List<NodeOutput> out) {
+    private void refused() {
         if (workIsLast) {
-            finish(out);
-        } else if (!stopping && !(workWrites && isDeclined(out))) {
+            finish();
+        } else if (!stopping && !(workWrites && isDeclined())) {
             if (!toldRefused) {
                 toldRefused = true;
                 toldTaken = false;
-                tellAbsent(Absence.REFUSED, out);
+                tellAbsent(Absence.REFUSED);
             }
-            pause(out);
+            pause();
         }
     }
 
@@ -332,7 +329,7 @@ public final class EphemeralNodeMachine implements NodeMachine {
      * Reports refused data, unless the caller wants other data now. Returns whether the machine can continue with other
      * data.
      */
-    private boolean isDeclined(List<NodeOutput> out) {
+    private boolean isDeclined() {
         if (!Arrays.equals(workData, desired)) {
             return true;
         }
@@ -340,7 +337,7 @@ public final class EphemeralNodeMachine implements NodeMachine {
         byte[] kept = before == null || Arrays.equals(before, desired) ? null : before;
         if (!toldDeclined) {
             toldDeclined = true;
-            out.add(new NodeOutput.Notify(new NodeNotice.Declined(desired, kept)));
+            commands.declined(desired, kept);
         }
         if (kept != null) {
             desired = kept;
@@ -349,35 +346,39 @@ public final class EphemeralNodeMachine implements NodeMachine {
         return kept != null;
     }
 
-    private void pause(List<NodeOutput> out) {
+    private void pause() {
         if (pauseTicket == NONE && up) {
             pauseTicket = ++lastTicket;
-            out.add(new NodeOutput.Pause(pauseTicket, ++failures, false));
+            commands.pause(pauseTicket, ++failures);
         }
     }
 
-    private void reconcile(List<NodeOutput> out) {
+    /** Sends the next command, if one is necessary and none is under way. */
+    private void reconcile() {
         if (done || workTicket != NONE) {
             return;
         }
         if (stopping && nothingLeft()) {
-            finish(out);
+            finish();
             return;
         }
-        if (!started || !up || pauseTicket != NONE) {
+        if (!up || pauseTicket != NONE) {
             return;
         }
-        if (!stopping && watchesOwnNode && !watching && watchTicket == NONE && watchPauseTicket == NONE && named) {
+        boolean needsWatch = !stopping && watchesOwnNode && unnamed == null && !watching;
+        if (needsWatch && watchTicket == NONE && watchPauseTicket == NONE) {
             watchTicket = ++lastTicket;
-            out.add(new NodeOutput.Watch(watchTicket));
-            fresh &= !brief && !numbered && watchFailures == 0;
+            commands.watch(watchTicket, path);
+            fresh &= !brief && !sequential && watchFailures == 0;
         }
-        if (!fresh) {
-            out.add(new NodeOutput.Read(work(false), NodeOutput.Form.DATA, doubtful || stopping));
+        if (!fresh && unnamed != null) {
+            commands.list(work(false), path, doubtful || stopping);
+        } else if (!fresh) {
+            commands.read(work(false), path, doubtful || stopping);
         } else if (stopping) {
-            remove(out);
+            remove();
         } else {
-            writeDesired(out);
+            writeDesired();
         }
     }
 
@@ -396,35 +397,38 @@ public final class EphemeralNodeMachine implements NodeMachine {
      * Sends the final data once, right before the deletion, without waiting. If the write fails, the deletion fails
      * too, and the machine repeats only the deletion.
      */
-    private void remove(List<NodeOutput> out) {
+    private void remove() {
         int version = known.version();
-        byte[] word = finalData;
+        byte[] last = finalData;
         finalData = null;
-        if (word != null && !known.holds(word)) {
-            out.add(new NodeOutput.Write(++lastTicket, word, version));
+        if (last != null && !known.holds(last)) {
+            commands.write(++lastTicket, path, last, version);
             version++;
         }
-        out.add(new NodeOutput.Remove(work(false), version));
+        commands.delete(work(false), path, version);
     }
 
-    private void writeDesired(List<NodeOutput> out) {
+    private void writeDesired() {
         if (isOwn(known.owner()) || (takesOver && !everPresent)) {
             mergeEdit();
         }
-        if (!known.exists()) {
-            out.add(new NodeOutput.Create(work(true), desired, true));
+        if (unnamed != null) {
+            unnamed = unnamed.next();
+            commands.createSequential(work(true), ZnodePath.child(path, unnamed.prefix()), desired, this::named);
+        } else if (!known.exists()) {
+            commands.create(work(true), path, desired);
         } else if (known.owner() == session) {
             if (known.holds(desired)) {
-                present(out);
+                present();
             } else {
-                out.add(new NodeOutput.Write(work(true), desired, known.version()));
+                commands.write(work(true), path, desired, known.version());
             }
         } else if (isOwn(known.owner()) || (takesOver && !everPresent)) {
-            out.add(new NodeOutput.Replace(work(true), desired, known.version()));
+            commands.replace(work(true), path, desired, known.version());
         } else if (!toldTaken) {
             toldTaken = true;
             toldRefused = false;
-            tellAbsent(Absence.TAKEN, out);
+            tellAbsent(Absence.TAKEN);
         }
     }
 
@@ -434,18 +438,20 @@ public final class EphemeralNodeMachine implements NodeMachine {
      */
     private void mergeEdit() {
         byte[] before = own;
-        if (merger == null
-                || !known.exists()
+        if (!known.exists()
                 || known.holds(desired)
                 || known.holds(workData)
                 || (before != null && known.holds(before))) {
             return;
         }
         byte[] found = known.bytes();
-        desired = merger.merge(before, found);
-        own = found;
-        workData = found;
-        tellsAgain = true;
+        byte[] merged = commands.edited(before, found);
+        if (merged != null) {
+            desired = merged;
+            own = found;
+            workData = found;
+            tellsAgain = true;
+        }
     }
 
     private boolean isOwn(long owner) {
@@ -463,7 +469,7 @@ public final class EphemeralNodeMachine implements NodeMachine {
         return workTicket;
     }
 
-    private void present(List<NodeOutput> out) {
+    private void present() {
         everPresent = true;
         conflicts = 0;
         failures = 0;
@@ -473,25 +479,25 @@ public final class EphemeralNodeMachine implements NodeMachine {
             toldPresent = true;
             toldSuspended = false;
             tellsAgain = false;
-            out.add(new NodeOutput.Notify(new NodeNotice.Present(known)));
+            commands.present(known);
         }
     }
 
-    private void absent(Absence reason, List<NodeOutput> out) {
+    private void absent(Absence reason) {
         if (toldPresent || (toldSuspended && reason != Absence.SUSPENDED)) {
-            tellAbsent(reason, out);
+            tellAbsent(reason);
         }
     }
 
-    private void tellAbsent(Absence reason, List<NodeOutput> out) {
+    private void tellAbsent(Absence reason) {
         toldPresent = false;
         toldSuspended = reason == Absence.SUSPENDED;
-        out.add(new NodeOutput.Notify(new NodeNotice.Absent(reason)));
+        commands.absent(reason);
     }
 
-    private void finish(List<NodeOutput> out) {
+    private void finish() {
         done = true;
-        out.add(new NodeOutput.Finished());
+        commands.finished();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.baton.recipes.internal.statemachine;
 
-import org.jspecify.annotations.Nullable;
 
 /** An input of a {@link NodeMachine}. Replies have the ticket of their command. Each command gets exactly one reply. */
 public sealed interface NodeInput {
@@ -18,10 +17,8 @@ public sealed interface NodeInput {
         CHANGED,
         SEEN,
         DONE,
-        NUMBERED,
         FAILED,
         PAUSE_OVER,
-        DESIRED,
         STOP
     }
 
@@ -100,14 +97,6 @@ public sealed interface NodeInput {
         }
     }
 
-    /** The reply to {@link NodeOutput.CreateSequential}, with the name of the new znode. */
-    record Numbered(String name, Done done) implements NodeInput {
-        @Override
-        public Kind kind() {
-            return Kind.NUMBERED;
-        }
-    }
-
     /** A command failed. */
     record Failed(int ticket, NodeFailure failure) implements NodeInput {
         @Override
@@ -124,21 +113,8 @@ public sealed interface NodeInput {
         }
     }
 
-    /** The caller wants the znode to have other data. */
-    record Desired(byte[] data) implements NodeInput {
-        @Override
-        public Kind kind() {
-            return Kind.DESIRED;
-        }
-    }
-
-    /** The caller wants the machine to stop and to leave no znode behind. */
-    record Stop(byte @Nullable [] finalData) implements NodeInput {
-        /** Stops without final data. */
-        public Stop() {
-            this(null);
-        }
-
+    /** The caller wants the machine to stop. */
+    record Stop() implements NodeInput {
         @Override
         public Kind kind() {
             return Kind.STOP;

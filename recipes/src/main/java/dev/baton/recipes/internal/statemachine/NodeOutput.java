@@ -1,6 +1,5 @@
 package dev.baton.recipes.internal.statemachine;
 
-import org.jspecify.annotations.Nullable;
 
 /**
  * A command or a notice of a {@link NodeMachine}. Commands have a ticket, which the reply returns. The driver sends
@@ -15,12 +14,7 @@ public sealed interface NodeOutput {
         WATCH,
         READ,
         CREATE,
-        CREATE_WITH_TTL,
         WRITE,
-        REMOVE,
-        REPLACE,
-        FOR_CHILD,
-        CREATE_SEQUENTIAL,
         PAUSE,
         NOTIFY,
         FINISHED
@@ -53,29 +47,10 @@ public sealed interface NodeOutput {
     }
 
     /** Creates the znode, and its parents if they do not exist. The driver must not repeat this without a command. */
-    record Create(int ticket, byte[] data, boolean ephemeral) implements NodeOutput {
+    record Create(int ticket, byte[] data) implements NodeOutput {
         @Override
         public Kind kind() {
             return Kind.CREATE;
-        }
-    }
-
-    /**
-     * Creates the znode with a time to live, and its parents if they do not exist. The server removes the znode when it
-     * has no children and no client has written it for that time.
-     *
-     * @param ttlMillis the time to live
-     * @param child the name of a child with the same time to live; null for none. The driver creates it in the same
-     *     transaction unless parents are missing
-     */
-    record CreateWithTtl(
-            int ticket,
-            byte[] data,
-            long ttlMillis,
-            @Nullable String child) implements NodeOutput {
-        @Override
-        public Kind kind() {
-            return Kind.CREATE_WITH_TTL;
         }
     }
 
@@ -84,44 +59,6 @@ public sealed interface NodeOutput {
         @Override
         public Kind kind() {
             return Kind.WRITE;
-        }
-    }
-
-    /** Deletes the znode if it has this version. */
-    record Remove(int ticket, int version) implements NodeOutput {
-        @Override
-        public Kind kind() {
-            return Kind.REMOVE;
-        }
-    }
-
-    /**
-     * Deletes the znode if it has this version, and creates it as an ephemeral znode of this session, in one
-     * transaction.
-     */
-    record Replace(int ticket, byte[] data, int version) implements NodeOutput {
-        @Override
-        public Kind kind() {
-            return Kind.REPLACE;
-        }
-    }
-
-    /** Executes a command for a child of the znode. */
-    record ForChild(String name, NodeOutput output) implements NodeOutput {
-        @Override
-        public Kind kind() {
-            return Kind.FOR_CHILD;
-        }
-    }
-
-    /**
-     * Creates a child of the znode with a name that begins with a prefix and ends in a number from the server. The
-     * reply is {@link NodeInput.Numbered}.
-     */
-    record CreateSequential(String prefix, Create creation) implements NodeOutput {
-        @Override
-        public Kind kind() {
-            return Kind.CREATE_SEQUENTIAL;
         }
     }
 

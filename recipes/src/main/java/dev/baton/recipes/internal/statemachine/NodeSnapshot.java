@@ -1,5 +1,6 @@
 package dev.baton.recipes.internal.statemachine;
 
+import dev.baton.data.Stat;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,17 @@ public record NodeSnapshot(
         long owner) {
     /** A znode that does not exist. */
     public static final NodeSnapshot MISSING = new NodeSnapshot(false, null, List.of(), 0, 0, 0, 0, 0);
+
+    /** Returns the state of a znode that exists. */
+    public static NodeSnapshot of(Stat stat, byte @Nullable [] data, List<String> children) {
+        return new NodeSnapshot(
+                true, data, children, stat.version(), stat.czxid(), stat.mzxid(), stat.mtime(), stat.ephemeralOwner());
+    }
+
+    /** Does the same for the reply to a write, which has neither data nor children. */
+    public static NodeSnapshot of(Stat stat) {
+        return of(stat, null, List.of());
+    }
 
     /** Returns the data, or an empty array if there are none. */
     public byte[] bytes() {

@@ -1,8 +1,8 @@
 package dev.baton.recipes.internal.statemachine;
 
-import dev.baton.recipes.internal.statemachine.NodeNotice.Absence;
+import dev.baton.wire.path.ZnodePath;
+import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
 import java.util.Arrays;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,25 +10,28 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In each round, the machine reads the znode, and creates or writes it if necessary. Then it writes a child, which
  * renews the time to live of the child and so keeps the znode. Watchers of the znode get no event. A round begins at
- * the start, after each connection, for new data, and with {@link NodeInput.Changed}. The driver also gives that input
+ * the start, after each connection, for new data, and with {@link #changed}. The driver also calls that method
  * long before the time to live is over.
  *
  * <p>The machine can repeat all steps, so it begins another round after a lost reply. When it stops, the znode stays
  * until its time is over.
  */
-public final class TtlNodeMachine implements NodeMachine {
+public final class TtlNodeMachine implements NodeEvents {
     private static final int NONE = 0;
     private static final int ANY_VERSION = -1;
     private static final int CONFLICTS_AT_ONCE_MAX = 3;
     private static final byte[] NOTHING = {};
 
+    /** The name that Curator uses for the child. */
+    private static final String CHILD = "touch";
+
+    private final NodeCommands commands;
+    private final String path;
     private final String child;
     private final long ttlMillis;
     private byte[] desired;
 
-    private boolean started;
     private boolean up;
-    private boolean done;
     private long session;
     private boolean watching;
     private int lastTicket;
@@ -72,60 +75,20 @@ public final class TtlNodeMachine implements NodeMachine {
     }
 
     /**
-     * Returns a machine that has not started.
+     * Creates a machine, which begins when the session is up.
      *
-     * @param child the name of the child that the machine writes
-     * @param ttlMillis the time to live of both znodes
+     * @param ttlMillis the time to live of the znode and its child
      */
-    public TtlNodeMachine(byte[] desired, String child, long ttlMillis) {
+    public TtlNodeMachine(NodeCommands commands, String path, byte[] desired, long ttlMillis) {
+        this.commands = commands;
+        this.path = path;
+        this.child = ZnodePath.child(path, CHILD);
         this.desired = desired;
-        this.child = child;
         this.ttlMillis = ttlMillis;
     }
 
     @Override
-    public void step(NodeInput input, List<NodeOutput> out) {
-        if (done) {
-            return;
-        }
-        switch (input.kind()) {
-            case START -> started = true;
-            case SESSION_UP -> onSessionUp(((NodeInput.SessionUp) input).sessionId());
-            case SESSION_DOWN, SESSION_LOST -> {
-                up = false;
-                absent(Absence.SUSPENDED, out);
-            }
-            case CLIENT_CLOSED -> {
-                absent(Absence.CLIENT_CLOSED, out);
-                out.add(new NodeOutput.Notify(new NodeNotice.GaveUp(NodeNotice.Quit.CLIENT_CLOSED)));
-                finish(out);
-            }
-            case WATCHING -> {
-                if (((NodeInput.Watching) input).ticket() == watchTicket) {
-                    watchTicket = NONE;
-                    watching = true;
-                }
-            }
-            case CHANGED -> due |= step != Step.READ || workTicket == NONE;
-            case SEEN -> onSeen((NodeInput.Seen) input, out);
-            case DONE -> onDone((NodeInput.Done) input, out);
-            case FAILED -> onFailed((NodeInput.Failed) input, out);
-            case PAUSE_OVER -> pauseTicket = ((NodeInput.PauseOver) input).ticket() == pauseTicket ? NONE : pauseTicket;
-            case DESIRED -> {
-                desired = ((NodeInput.Desired) input).data();
-                written = NONE;
-                tellsAgain = true;
-                toldRefused = false;
-                due = true;
-            }
-            case STOP -> finish(out);
-            case NUMBERED ->
-                throw new IllegalArgumentException("a znode with a time to live does not expect this input: " + input);
-        }
-        proceed(out);
-    }
-
-    private void onSessionUp(long sessionId) {
+    public void sessionUp(long sessionId) {
         if (session != sessionId) {
             session = sessionId;
             watching = false;
@@ -135,79 +98,141 @@ public final class TtlNodeMachine implements NodeMachine {
         due = true;
         failures = 0;
         pauseTicket = NONE;
+        proceed();
     }
 
-    private void onSeen(NodeInput.Seen seen, List<NodeOutput> out) {
-        if (seen.ticket() != workTicket) {
+    @Override
+    public void sessionDown() {
+        up = false;
+        absent(Absence.SUSPENDED);
+    }
+
+    @Override
+    public void sessionLost(long sessionId) {
+        sessionDown(); // no session owns the znode
+    }
+
+    @Override
+    public void clientClosed() {
+        commands.absent(Absence.CLIENT_CLOSED);
+        commands.finished();
+    }
+
+    @Override
+    public void setData(byte[] data) {
+        desired = data;
+        written = NONE;
+        tellsAgain = true;
+        toldRefused = false;
+        due = true;
+        proceed();
+    }
+
+    @Override
+    public void stop(byte @Nullable [] finalData) {
+        commands.finished();
+    }
+
+    @Override
+    public void watching(int ticket) {
+        if (ticket == watchTicket) {
+            watchTicket = NONE;
+            watching = true;
+        }
+    }
+
+    @Override
+    public void changed() {
+        due |= step != Step.READ || workTicket == NONE;
+        proceed();
+    }
+
+    @Override
+    public void pauseOver(int ticket) {
+        if (ticket == pauseTicket) {
+            pauseTicket = NONE;
+            proceed();
+        }
+    }
+
+    @Override
+    public void seen(int ticket, NodeSnapshot snapshot) {
+        if (ticket != workTicket) {
             return;
         }
         workTicket = NONE;
-        known = seen.snapshot();
+        known = snapshot;
         if (known.exists()) {
-            asWished(out);
+            checkData();
             step = written == known.czxid() ? Step.TOUCH : Step.WRITE;
         } else {
-            absent(Absence.DELETED, out);
+            absent(Absence.DELETED);
             step = Step.CREATE;
         }
+        proceed();
     }
 
-    private void onDone(NodeInput.Done answer, List<NodeOutput> out) {
-        if (answer.ticket() != workTicket) {
+    @Override
+    public void done(int ticket, NodeSnapshot snapshot) {
+        if (ticket != workTicket) {
             return;
         }
         workTicket = NONE;
         if (step == Step.CREATE || step == Step.WRITE) {
-            known = answer.snapshot().withData(workData);
+            known = snapshot.withData(workData);
             own = workData;
             written = NONE;
-            asWished(out);
+            checkData();
         }
         if (step == Step.WRITE) {
             step = Step.TOUCH;
         } else {
             step = Step.REST;
-            present(out);
+            present();
         }
+        proceed();
     }
 
     /** Reports the znode now, because other clients can write it before the round ends. */
-    private void asWished(List<NodeOutput> out) {
+    private void checkData() {
         if (known.holds(desired)) {
             own = desired;
             written = known.czxid();
             if (tellsAgain) {
-                tellPresent(out);
+                tellPresent();
             }
         }
     }
 
-    private void onFailed(NodeInput.Failed failed, List<NodeOutput> out) {
-        if (failed.ticket() == watchTicket) {
+    @Override
+    public void failed(int ticket, NodeFailure failure) {
+        if (ticket == watchTicket) {
             watchTicket = NONE; // the next round reads again
         }
-        if (failed.ticket() != workTicket) {
+        if (ticket != workTicket) {
             return;
         }
         workTicket = NONE;
-        if (step == Step.TOUCH && failed.failure() == NodeFailure.CONFLICT) {
+        if (step == Step.TOUCH && failure == NodeFailure.CONFLICT) {
             step = Step.CREATE_CHILD;
+            proceed();
             return;
         }
         boolean ofData = step == Step.WRITE || step == Step.CREATE;
-        if (failed.failure() == NodeFailure.REFUSED && !(ofData && isDeclined(out))) {
-            refused(out);
+        if (failure == NodeFailure.REFUSED && !(ofData && isDeclined())) {
+            refused();
         }
         step = Step.READ;
-        boolean atOnce = failed.failure() == NodeFailure.CONFLICT || failed.failure() == NodeFailure.OUTCOME_UNKNOWN;
+        boolean atOnce = failure == NodeFailure.CONFLICT || failure == NodeFailure.OUTCOME_UNKNOWN;
         if (!atOnce || ++conflicts > CONFLICTS_AT_ONCE_MAX) {
             pauseTicket = ++lastTicket;
-            out.add(new NodeOutput.Pause(pauseTicket, ++failures, false));
+            commands.pause(pauseTicket, ++failures);
         }
+        proceed();
     }
 
     /** Returns whether the machine can continue with other data than the refused ones. */
-    private boolean isDeclined(List<NodeOutput> out) {
+    private boolean isDeclined() {
         byte[] before = own;
         if (!Arrays.equals(workData, desired)) {
             return true;
@@ -215,23 +240,24 @@ public final class TtlNodeMachine implements NodeMachine {
         if (before == null || Arrays.equals(before, desired)) {
             return false;
         }
-        out.add(new NodeOutput.Notify(new NodeNotice.Declined(desired, before)));
+        commands.declined(desired, before);
         desired = before;
         written = known.czxid();
         return true;
     }
 
-    private void refused(List<NodeOutput> out) {
+    private void refused() {
         if (!toldRefused) {
             toldRefused = true;
             toldPresent = false;
-            out.add(new NodeOutput.Notify(new NodeNotice.Declined(desired, null)));
-            out.add(new NodeOutput.Notify(new NodeNotice.Absent(Absence.REFUSED)));
+            commands.declined(desired, null);
+            commands.absent(Absence.REFUSED);
         }
     }
 
-    private void proceed(List<NodeOutput> out) {
-        if (done || !started || !up || workTicket != NONE || pauseTicket != NONE) {
+    /** Sends the command of the next step, if one is due and none is under way. */
+    private void proceed() {
+        if (!up || workTicket != NONE || pauseTicket != NONE) {
             return;
         }
         if (step == Step.REST) {
@@ -244,53 +270,43 @@ public final class TtlNodeMachine implements NodeMachine {
             due = false;
             if (!watching && watchTicket == NONE) {
                 watchTicket = ++lastTicket;
-                out.add(new NodeOutput.Watch(watchTicket));
+                commands.watch(watchTicket, path);
             }
         }
         workTicket = ++lastTicket;
         workData = desired;
-        out.add(output());
-    }
-
-    private NodeOutput output() {
-        return switch (step) {
-            case READ -> new NodeOutput.Read(workTicket, NodeOutput.Form.DATA, false);
-            case CREATE -> new NodeOutput.CreateWithTtl(workTicket, desired, ttlMillis, child);
-            case WRITE -> new NodeOutput.Write(workTicket, desired, known.version());
-            case TOUCH -> new NodeOutput.ForChild(child, new NodeOutput.Write(workTicket, NOTHING, ANY_VERSION));
-            case CREATE_CHILD ->
-                new NodeOutput.ForChild(child, new NodeOutput.CreateWithTtl(workTicket, NOTHING, ttlMillis, null));
+        switch (step) {
+            case READ -> commands.read(workTicket, path, false);
+            case CREATE -> commands.createWithTtl(workTicket, path, desired, ttlMillis, child);
+            case WRITE -> commands.write(workTicket, path, desired, known.version());
+            case TOUCH -> commands.write(workTicket, child, NOTHING, ANY_VERSION);
+            case CREATE_CHILD -> commands.createWithTtl(workTicket, child, NOTHING, ttlMillis, null);
             case REST -> throw new IllegalStateException("there is no step to do: " + this);
-        };
+        }
     }
 
-    private void present(List<NodeOutput> out) {
+    private void present() {
         failures = 0;
         conflicts = 0;
         toldRefused = false;
         // another client can have created another znode at this path
         if (!toldPresent || toldCzxid != known.czxid()) {
-            tellPresent(out);
+            tellPresent();
         }
     }
 
-    private void tellPresent(List<NodeOutput> out) {
+    private void tellPresent() {
         toldPresent = true;
         toldCzxid = known.czxid();
         tellsAgain &= !known.holds(desired);
-        out.add(new NodeOutput.Notify(new NodeNotice.Present(known)));
+        commands.present(known);
     }
 
-    private void absent(Absence reason, List<NodeOutput> out) {
+    private void absent(Absence reason) {
         if (toldPresent) {
             toldPresent = false;
-            out.add(new NodeOutput.Notify(new NodeNotice.Absent(reason)));
+            commands.absent(reason);
         }
-    }
-
-    private void finish(List<NodeOutput> out) {
-        done = true;
-        out.add(new NodeOutput.Finished());
     }
 
     @Override

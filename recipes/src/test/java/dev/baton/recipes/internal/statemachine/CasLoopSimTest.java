@@ -133,7 +133,7 @@ class CasLoopSimTest {
     @Test
     void aThrottledLoopTriesLessAndLessOften() {
         NodeWorld world = new NodeWorld(1);
-        world.declined = request -> request.kind() == NodeOutput.Kind.CREATE;
+        world.declined = request -> request.op() == NodeWorld.Op.CREATE_PERSISTENT;
         world.objection = NodeFailure.TRANSIENT;
         NodeWorld.Side side = world.add(new CasLoop(CasLoopSimTest::increment, CasLoop.WriteIdentity.AMBIGUOUS, null));
         for (int i = 0; i < 100; i++) {

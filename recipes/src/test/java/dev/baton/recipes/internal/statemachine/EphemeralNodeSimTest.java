@@ -3,20 +3,27 @@ package dev.baton.recipes.internal.statemachine;
 import static dev.baton.recipes.internal.statemachine.NodeWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.recipes.internal.statemachine.NodeWorld.Op;
+import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** {@link EphemeralNodeMachine} with all faults of {@link NodeWorld}. */
 class EphemeralNodeSimTest {
     private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
 
+    private static Function<NodeCommands, NodeEvents> machine(String data, boolean takesOver, boolean brief) {
+        return commands -> new EphemeralNodeMachine(commands, NodeWorld.PATH, bytes(data), takesOver, brief);
+    }
+
     @Test
     void theZnodeExistsAfterTheFaultsEnd() {
         int deleted = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
             NodeWorld world = new NodeWorld(seed);
-            NodeWorld.Side side = world.add(new EphemeralNodeMachine(bytes("a"), false, seed % 2 == 0));
+            NodeWorld.Side side = world.add(machine("a", false, seed % 2 == 0));
             world.shake(world.random().nextInt(60));
-            side.tell(new NodeInput.Desired(bytes("b")));
+            side.setData("b");
             if (world.random().nextBoolean()) {
                 world.foreignDelete();
                 deleted++;
@@ -36,9 +43,9 @@ class EphemeralNodeSimTest {
         int late = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
             NodeWorld world = new NodeWorld(seed);
-            NodeWorld.Side side = world.add(new EphemeralNodeMachine(bytes("a"), false, seed % 2 == 0));
+            NodeWorld.Side side = world.add(machine("a", false, seed % 2 == 0));
             world.shake(world.random().nextInt(40));
-            side.tell(new NodeInput.Stop());
+            side.stop(null);
             world.shake(world.random().nextInt(40));
             world.settle();
             world.require(side.finished, "never finishes, seed " + seed);
@@ -53,9 +60,9 @@ class EphemeralNodeSimTest {
         int displaced = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
             NodeWorld world = new NodeWorld(seed);
-            NodeWorld.Side first = world.add(new EphemeralNodeMachine(bytes("first"), true, seed % 3 == 0));
+            NodeWorld.Side first = world.add(machine("first", true, seed % 3 == 0));
             world.shake(world.random().nextInt(30));
-            NodeWorld.Side second = world.add(new EphemeralNodeMachine(bytes("second"), true));
+            NodeWorld.Side second = world.add(machine("second", true, false));
             world.shake(world.random().nextInt(80));
             world.settle();
             world.require(first.present != second.present, "both or none present, seed " + seed);
@@ -63,7 +70,7 @@ class EphemeralNodeSimTest {
             world.require(world.node.owner() == owner.session, "the wrong one says it is present, seed " + seed);
             world.require(first.displaced + second.displaced <= 4, "they fight, seed " + seed);
             displaced += first.displaced + second.displaced;
-            owner.tell(new NodeInput.Stop());
+            owner.stop(null);
             world.settle();
             NodeWorld.Side other = owner == first ? second : first;
             world.require(
@@ -77,7 +84,7 @@ class EphemeralNodeSimTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             NodeWorld world = new NodeWorld(seed);
             world.foreignWrite(bytes("a stranger's"));
-            NodeWorld.Side side = world.add(new EphemeralNodeMachine(bytes("a"), false, seed % 2 == 0));
+            NodeWorld.Side side = world.add(machine("a", false, seed % 2 == 0));
             world.shake(world.random().nextInt(60));
             world.settle();
             world.require(!side.present && side.displaced == 0, "took a stranger's node, seed " + seed);
@@ -94,10 +101,8 @@ class EphemeralNodeSimTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             NodeWorld world = new NodeWorld(seed);
             boolean allowed = seed % 4 != 0;
-            NodeWorld.Side side = world.add(
-                    allowed
-                            ? new EphemeralNodeMachine(bytes("a"), true, (own, found) -> found)
-                            : new EphemeralNodeMachine(bytes("a"), true));
+            NodeWorld.Side side = world.add(machine("a", true, false));
+            side.merger = (own, found) -> allowed ? found : null;
             world.shake(world.random().nextInt(30));
             world.settle();
             for (String edit : new String[] {"edited", "a", "edited"}) {
@@ -113,7 +118,7 @@ class EphemeralNodeSimTest {
             faults += side.session == session ? 0 : 1;
             world.require(side.present, "not present after an edit, seed " + seed);
             world.require(NodeWorld.holds(world.node, allowed ? "edited" : "a"), "not as edited, seed " + seed);
-            side.tell(new NodeInput.Desired(bytes("b")));
+            side.setData("b");
             world.settle();
             world.require(NodeWorld.holds(world.node, "b"), "not as wished after an edit, seed " + seed);
         }
@@ -127,13 +132,13 @@ class EphemeralNodeSimTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             NodeWorld world = new NodeWorld(seed);
             boolean calm = seed % 2 == 0;
-            NodeWorld.Side side = world.add(new EphemeralNodeMachine(bytes("a"), true));
+            NodeWorld.Side side = world.add(machine("a", true, false));
             world.shake(world.random().nextInt(40));
             if (calm) {
                 world.settle();
-                side.tell(new NodeInput.Desired(bytes("never waited for")));
+                side.setData("never waited for");
             }
-            side.tell(new NodeInput.Stop(bytes("bye")));
+            side.stop(bytes("bye"));
             if (!calm) {
                 world.shake(world.random().nextInt(40));
             }
@@ -151,15 +156,15 @@ class EphemeralNodeSimTest {
     void aRefusedMachineTriesLessAndLessOften() {
         for (NodeFailure objection : new NodeFailure[] {NodeFailure.REFUSED, NodeFailure.TRANSIENT}) {
             NodeWorld world = new NodeWorld(1);
-            world.declined = request -> request.kind() == NodeOutput.Kind.CREATE;
+            world.declined = request -> request.op() == Op.CREATE;
             world.objection = objection;
-            NodeWorld.Side side = world.add(new EphemeralNodeMachine(bytes("a"), false));
+            NodeWorld.Side side = world.add(machine("a", false, false));
             for (int i = 0; i < 200; i++) {
                 side.progress();
             }
             assertThat(side.attempts).hasSizeGreaterThan(10).isSorted().doesNotHaveDuplicates();
-            assertThat(side.notices)
-                    .filteredOn(new NodeNotice.Absent(NodeNotice.Absence.REFUSED)::equals)
+            assertThat(side.reports)
+                    .filteredOn(Absence.REFUSED::equals)
                     .hasSize(objection == NodeFailure.REFUSED ? 1 : 0);
             world.declined = request -> false;
             world.settle();
@@ -170,14 +175,14 @@ class EphemeralNodeSimTest {
     @Test
     void aRefusedWatchIsTriedLessAndLessOften() {
         NodeWorld world = new NodeWorld(1);
-        world.declined = request -> request.kind() == NodeOutput.Kind.WATCH;
-        NodeWorld.Side side = world.add(new EphemeralNodeMachine(bytes("a"), false));
+        world.declined = request -> request.op() == Op.WATCH;
+        NodeWorld.Side side = world.add(machine("a", false, false));
         for (int i = 0; i < 200; i++) {
             side.progress();
         }
         assertThat(side.attempts).hasSizeGreaterThan(10).isSorted().doesNotHaveDuplicates();
         assertThat(side.present).isTrue();
-        assertThat(side.notices).hasSize(1);
+        assertThat(side.reports).hasSize(1);
     }
 
     /** The znode keeps its data. The machine drops the refused data, or the next session would get the same refusal. */
@@ -185,23 +190,21 @@ class EphemeralNodeSimTest {
     void refusedDataLeaveTheZnodeUnchanged() {
         for (long seed = 0; seed < SEEDS; seed++) {
             NodeWorld world = new NodeWorld(seed);
-            world.declined = request -> request instanceof NodeOutput.Write write && write.data().length > 3
-                    || request instanceof NodeOutput.Create create && create.data().length > 3
-                    || request instanceof NodeOutput.Replace replace && replace.data().length > 3;
-            NodeWorld.Side side = world.add(new EphemeralNodeMachine(bytes("a"), true, seed % 2 == 0));
+            world.declined = request -> request.data().length > 3;
+            NodeWorld.Side side = world.add(machine("a", true, seed % 2 == 0));
             world.settle();
             world.shake(world.random().nextInt(20));
-            side.tell(new NodeInput.Desired(bytes("too much")));
+            side.setData("too much");
             world.shake(world.random().nextInt(40));
             world.settle();
             world.require(side.present && NodeWorld.holds(world.node, "a"), "not as it was, seed " + seed);
             world.require(
-                    side.notices.stream()
-                                    .filter(one -> one.kind() == NodeNotice.Kind.DECLINED)
+                    side.reports.stream()
+                                    .filter(NodeWorld.DECLINED::equals)
                                     .count()
                             == 1,
                     "not told once, seed " + seed);
-            side.tell(new NodeInput.Desired(bytes("b")));
+            side.setData("b");
             world.settle();
             world.require(NodeWorld.holds(world.node, "b"), "does not go on, seed " + seed);
         }
@@ -212,13 +215,13 @@ class EphemeralNodeSimTest {
     void aStopDuringARefusalLeavesNoZnode() {
         for (long seed = 0; seed < SEEDS; seed++) {
             NodeWorld world = new NodeWorld(seed);
-            world.declined = request -> request instanceof NodeOutput.Write write && write.data().length > 3
-                    || request.kind() == NodeOutput.Kind.WATCH && world.random().nextBoolean();
-            NodeWorld.Side side = world.add(new EphemeralNodeMachine(bytes("a"), true));
+            world.declined = request -> request.op() == Op.WRITE && request.data().length > 3
+                    || request.op() == Op.WATCH && world.random().nextBoolean();
+            NodeWorld.Side side = world.add(machine("a", true, false));
             world.shake(world.random().nextInt(30));
-            side.tell(new NodeInput.Desired(bytes("too much")));
+            side.setData("too much");
             world.shake(world.random().nextInt(4));
-            side.tell(new NodeInput.Stop());
+            side.stop(null);
             world.settle();
             world.require(side.finished, "never finishes, seed " + seed);
             world.require(!world.node.exists(), "left behind, seed " + seed);
@@ -229,20 +232,20 @@ class EphemeralNodeSimTest {
     @Test
     void reportsALostSessionAfterTheDisconnection() {
         NodeWorld world = new NodeWorld(1);
-        NodeWorld.Side side = world.add(new EphemeralNodeMachine(bytes("a"), false));
+        NodeWorld.Side side = world.add(machine("a", false, false));
         world.settle();
-        side.notices.clear();
+        side.reports.clear();
         side.breakConnection();
         side.lose();
         world.settle();
-        assertThat(side.notices)
+        assertThat(side.reports)
                 .hasSize(3)
                 .startsWith(
-                        new NodeNotice.Absent(NodeNotice.Absence.SUSPENDED),
-                        new NodeNotice.Absent(NodeNotice.Absence.SESSION_LOST));
-        side.notices.clear();
+                        Absence.SUSPENDED,
+                        Absence.SESSION_LOST);
+        side.reports.clear();
         side.breakConnection();
         world.settle();
-        assertThat(side.notices).hasSize(2).startsWith(new NodeNotice.Absent(NodeNotice.Absence.SUSPENDED));
+        assertThat(side.reports).hasSize(2).startsWith(Absence.SUSPENDED);
     }
 }

@@ -1,13 +1,18 @@
 package dev.baton.recipes.internal.statemachine;
 
+import java.nio.charset.StandardCharsets;
+import java.util.function.BiConsumer;
+import java.util.function.BinaryOperator;
+import dev.baton.wire.path.ZnodePath;
+import java.util.function.Function;
+import java.util.function.Consumer;
+import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.Set;
@@ -22,6 +27,51 @@ import java.util.function.Supplier;
  * then, the server may still execute a request of the lost session.
  */
 final class NodeWorld {
+    /** The path of the node. */
+    static final String PATH = "/node";
+
+    enum Op {
+        WATCH,
+        READ,
+        SYNC_AND_READ,
+        LIST,
+        CREATE,
+        CREATE_PERSISTENT,
+        CREATE_SEQUENTIAL,
+        CREATE_WITH_TTL,
+        WRITE,
+        DELETE,
+        REPLACE
+    }
+
+    /**
+     * A request for the node or one of its children.
+     *
+     * @param other the child that is created with a time to live, or null
+     * @param done receives the path and the state of the znode
+     */
+    record Request(Op op, String path, byte[] data, int version, String other, BiConsumer<String, NodeSnapshot> done, Consumer<NodeFailure> failed) {
+        boolean isRead() {
+            return op == Op.WATCH || op == Op.READ || op == Op.SYNC_AND_READ || op == Op.LIST;
+        }
+
+        @Override
+        public String toString() {
+            return op + " " + path + " '" + new String(data, StandardCharsets.UTF_8) + "' version=" + version;
+        }
+    }
+
+    /** A reply on its way to the client, or a watch event if there is no request. */
+    private record Answer(Request request, Object content, Runnable delivery) {
+        @Override
+        public String toString() {
+            return (request == null ? "" : request + " -> ") + content;
+        }
+    }
+
+    /** The report of {@link NodeCommands#declined}. */
+    static final String DECLINED = "declined";
+
     private final Random random;
     final List<Side> sides = new ArrayList<>();
     private final List<String> history = new ArrayList<>();
@@ -48,7 +98,7 @@ final class NodeWorld {
     int lateServed;
 
     /** Selects the requests that the server rejects. */
-    Predicate<NodeOutput> declined = request -> false;
+    Predicate<Request> declined = request -> false;
 
     NodeFailure objection = NodeFailure.REFUSED;
 
@@ -60,12 +110,49 @@ final class NodeWorld {
         return random;
     }
 
-    Side add(NodeMachine machine) {
-        Side side = new Side(sides.size(), machine);
+    /** Adds a client with a machine that keeps the node. */
+    Side add(Function<NodeCommands, NodeEvents> machine) {
+        Side side = connect();
+        side.machine = machine.apply(side);
+        side.events = side.machine;
+        side.tell("starts", () -> side.events.sessionUp(side.session));
+        return side;
+    }
+
+    /** Adds a client with a session. */
+    Side connect() {
+        Side side = new Side(sides.size());
         sides.add(side);
         side.session = ++lastSession;
         side.sessions.add(side.session);
-        side.tell(new NodeInput.SessionUp(side.session));
+        return side;
+    }
+
+    Side add(NodeMachine machine) {
+        Side side = connect();
+        side.stepped = machine;
+        side.events = new SessionEvents() {
+            @Override
+            public void sessionUp(long sessionId) {
+                side.tell(new NodeInput.SessionUp(sessionId));
+            }
+
+            @Override
+            public void sessionDown() {
+                side.tell(new NodeInput.SessionDown());
+            }
+
+            @Override
+            public void sessionLost(long sessionId) {
+                side.tell(new NodeInput.SessionLost(sessionId));
+            }
+
+            @Override
+            public void clientClosed() {
+                side.tell(new NodeInput.ClientClosed());
+            }
+        };
+        side.events.sessionUp(side.session);
         side.tell(new NodeInput.Start());
         return side;
     }
@@ -79,7 +166,7 @@ final class NodeWorld {
                 case 1 -> side.lose();
                 case 2 -> side.expire();
                 case 3 -> side.serveLate();
-                case 4 -> side.tell(new NodeInput.Changed(), side.watches());
+                case 4 -> side.duplicateEvent();
                 default -> side.progress();
             }
         }
@@ -162,90 +249,85 @@ final class NodeWorld {
     private void fire() {
         for (Side side : sides) {
             if (side.connected && side.watches() && side.watched.equals(about)) {
-                side.answers.add(new NodeInput.Changed());
+                side.answers.add(new Answer(null, "changed", side.watcher));
             }
         }
     }
 
-    private NodeInput serve(Side side, long session, NodeOutput request) {
+    private Answer serve(Side side, long session, Request request) {
         if (declined.test(request)) {
-            return new NodeInput.Failed(ticketOf(request), objection);
+            return failure(request, objection);
         }
-        return switch (request.kind()) {
+        String path = request.path();
+        if (request.op() == Op.CREATE_SEQUENTIAL) {
+            below.values().forEach(other -> require(other.owner() != session, "a session has two nodes"));
+            path += String.format("%010d", ++lastNumber);
+        }
+        String whole = path;
+        NodeSnapshot result = path.equals(PATH)
+                ? execute(side, session, request)
+                : atChild(ZnodePath.name(path), () -> execute(side, session, request));
+        return result == null
+                ? failure(request, NodeFailure.CONFLICT)
+                : new Answer(request, result, () -> request.done().accept(whole, result));
+    }
+
+    private static Answer failure(Request request, NodeFailure failure) {
+        return new Answer(request, failure, () -> request.failed().accept(failure));
+    }
+
+    /** Returns the node after a request, or null after a conflict. */
+    private NodeSnapshot execute(Side side, long session, Request request) {
+        boolean hasVersion = node.exists() && (request.version() == -1 || node.version() == request.version());
+        switch (request.op()) {
             case WATCH -> {
                 side.watchedBy = session;
                 side.watched = about;
-                yield new NodeInput.Watching(((NodeOutput.Watch) request).ticket());
+                return node;
             }
-            case READ -> {
-                var look = (NodeOutput.Read) request;
-                foundByName +=
-                        about.isEmpty() && below.values().stream().anyMatch(one -> one.owner() == session) ? 1 : 0;
-                yield new NodeInput.Seen(look.ticket(), look.form() == NodeOutput.Form.CHILDREN ? withBelow() : node);
+            case READ, SYNC_AND_READ -> {
+                return node;
             }
-            case FOR_CHILD -> {
-                var child = (NodeOutput.ForChild) request;
-                yield atChild(child.name(), () -> serve(side, session, child.output()));
+            case LIST -> {
+                foundByName += below.values().stream().anyMatch(one -> one.owner() == session) ? 1 : 0;
+                return withBelow();
             }
-            case CREATE_SEQUENTIAL -> number(side, session, (NodeOutput.CreateSequential) request);
-            case CREATE -> {
-                var create = (NodeOutput.Create) request;
-                if (node.exists()) {
-                    yield new NodeInput.Failed(create.ticket(), NodeFailure.CONFLICT);
-                }
-                node = created(create.data(), create.ephemeral() ? session : 0);
-                fire();
-                yield new NodeInput.Done(create.ticket(), node);
+            case CREATE, CREATE_SEQUENTIAL -> {
+                return node.exists() ? null : store(created(request.data(), session));
             }
-            case CREATE_WITH_TTL -> {
-                var create = (NodeOutput.CreateWithTtl) request;
+            case CREATE_PERSISTENT, CREATE_WITH_TTL -> {
                 if (node.exists() || (!about.isEmpty() && !parent.exists())) {
-                    yield new NodeInput.Failed(create.ticket(), NodeFailure.CONFLICT);
+                    return null;
                 }
-                if (create.child() != null) {
-                    below.put(create.child(), created(bytes(""), 0));
+                if (request.other() != null) {
+                    below.put(ZnodePath.name(request.other()), created(bytes(""), 0));
                 }
-                node = created(create.data(), 0);
-                fire();
-                yield new NodeInput.Done(create.ticket(), node);
+                return store(created(request.data(), 0));
             }
             case WRITE -> {
-                var write = (NodeOutput.Write) request;
-                if (!node.exists() || (write.version() != -1 && node.version() != write.version())) {
-                    yield new NodeInput.Failed(write.ticket(), NodeFailure.CONFLICT);
-                }
-                node = changed(write.data());
-                fire();
-                yield new NodeInput.Done(write.ticket(), node);
+                return hasVersion ? store(changed(request.data())) : null;
             }
-            case REMOVE -> {
-                var remove = (NodeOutput.Remove) request;
-                if (node.exists() && node.version() != remove.version()) {
-                    yield new NodeInput.Failed(remove.ticket(), NodeFailure.CONFLICT);
+            case DELETE -> {
+                if (!hasVersion) {
+                    return node.exists() ? null : node;
                 }
-                if (node.exists()) {
-                    require(side.sessions.contains(node.owner()), "removes what is not its own");
-                    removed = node;
-                    node = NodeSnapshot.MISSING;
-                    zxid++;
-                    fire();
-                }
-                yield new NodeInput.Done(remove.ticket(), NodeSnapshot.MISSING);
+                require(side.sessions.contains(node.owner()), "removes what is not its own");
+                removed = node;
+                zxid++;
+                return store(NodeSnapshot.MISSING);
             }
             case REPLACE -> {
-                var replace = (NodeOutput.Replace) request;
-                if (!node.exists() || node.version() != replace.version()) {
-                    yield new NodeInput.Failed(replace.ticket(), NodeFailure.CONFLICT);
-                }
-                if (!side.sessions.contains(node.owner())) {
-                    side.displaced++;
-                }
-                node = created(replace.data(), session);
-                fire();
-                yield new NodeInput.Done(replace.ticket(), node);
+                side.displaced += hasVersion && !side.sessions.contains(node.owner()) ? 1 : 0;
+                return hasVersion ? store(created(request.data(), session)) : null;
             }
-            default -> throw new IllegalStateException("not a request: " + request);
-        };
+        }
+        throw new IllegalStateException("not a request: " + request);
+    }
+
+    private NodeSnapshot store(NodeSnapshot next) {
+        node = next;
+        fire();
+        return next;
     }
 
     /** Returns the present node, with these children in its list. */
@@ -275,26 +357,28 @@ final class NodeWorld {
         return result;
     }
 
-    private NodeInput number(Side side, long session, NodeOutput.CreateSequential request) {
-        below.values().forEach(other -> require(other.owner() != session, "a session has two nodes"));
-        String name = request.prefix() + String.format("%010d", ++lastNumber);
-        return new NodeInput.Numbered(name, (NodeInput.Done)
-                atChild(name, () -> serve(side, session, request.creation())));
-    }
-
     // ---- a client
 
-    final class Side {
+    final class Side implements NodeCommands {
         final int index;
-        final NodeMachine machine;
-        final Deque<NodeOutput> requests = new ArrayDeque<>();
-        final Deque<NodeInput> answers = new ArrayDeque<>();
-
-        /** The reads in flight, by ticket. */
-        private final Map<Integer, NodeOutput> reads = new HashMap<>();
-
-        final Deque<NodeOutput> late = new ArrayDeque<>();
+        NodeEvents machine;
+        NodeMachine stepped;
         final List<NodeNotice> notices = new ArrayList<>();
+        SessionEvents events;
+        Runnable watcher = () -> {};
+        final Deque<Request> requests = new ArrayDeque<>();
+        private final Deque<Answer> answers = new ArrayDeque<>();
+        private final Deque<Request> late = new ArrayDeque<>();
+
+        /** The reports of the machine: a snapshot if the node is present, an {@link Absence}, or {@link #DECLINED}. */
+        final List<Object> reports = new ArrayList<>();
+
+        /** The last reported name of a sequential node. */
+        String name = "none";
+
+        /** Decides about the edits of other clients. */
+        BinaryOperator<byte[]> merger = (own, found) -> null;
+
         final Set<Long> sessions = new HashSet<>();
         long session;
         long dying;
@@ -304,78 +388,214 @@ final class NodeWorld {
         boolean finished;
         boolean present;
         int displaced;
-        final Deque<Integer> pauses = new ArrayDeque<>();
+        final Deque<Runnable> pauses = new ArrayDeque<>();
 
         /** The attempt numbers of all pauses so far. A larger number means a longer pause. */
         final List<Integer> attempts = new ArrayList<>();
 
-        Side(int index, NodeMachine machine) {
+        Side(int index) {
             this.index = index;
-            this.machine = machine;
         }
 
         boolean watches() {
             return watchedBy == session && session != 0;
         }
 
-        void tell(NodeInput input, boolean sensible) {
-            if (sensible) {
-                tell(input);
-            }
-        }
-
         void tell(NodeInput input) {
             List<NodeOutput> out = new ArrayList<>();
-            machine.step(input, out);
+            stepped.step(input, out);
             log(index + " " + input + " => " + out);
             for (NodeOutput output : out) {
                 require(!finished, "command after the end: " + output);
-                switch (output.kind()) {
-                    case PAUSE -> {
-                        pauses.add(((NodeOutput.Pause) output).ticket());
-                        attempts.add(((NodeOutput.Pause) output).attempt());
-                    }
-                    case NOTIFY -> told(((NodeOutput.Notify) output).notice());
-                    case FINISHED -> finished = true;
-                    default -> {
-                        requests.add(output);
-                        if (isRead(output)) {
-                            reads.put(ticketOf(output), output);
-                        }
-                    }
+                if (output instanceof NodeOutput.Pause pause) {
+                    after(pause.attempt(), () -> tell(new NodeInput.PauseOver(pause.ticket())));
+                } else if (output instanceof NodeOutput.Notify notify) {
+                    notices.add(notify.notice());
+                } else if (output instanceof NodeOutput.Watch watch) {
+                    watcher = () -> tell(new NodeInput.Changed());
+                    send(watch.ticket(), Op.WATCH, bytes(""), -1, (path, node) -> tell(new NodeInput.Watching(watch.ticket())));
+                } else if (output instanceof NodeOutput.Read read) {
+                    send(read.ticket(), Op.READ, bytes(""), -1, (path, node) -> tell(new NodeInput.Seen(read.ticket(), node)));
+                } else if (output instanceof NodeOutput.Create create) {
+                    send(create.ticket(), Op.CREATE_PERSISTENT, create.data(), -1, (path, node) -> tell(new NodeInput.Done(create.ticket(), node)));
+                } else if (output instanceof NodeOutput.Write write) {
+                    send(write.ticket(), Op.WRITE, write.data(), write.version(), (path, node) -> tell(new NodeInput.Done(write.ticket(), node)));
+                } else {
+                    finished = true;
                 }
             }
         }
 
-        private void told(NodeNotice notice) {
-            notices.add(notice);
-            if (notice.kind() == NodeNotice.Kind.PRESENT) {
-                long owner = ((NodeNotice.Present) notice).snapshot().owner();
-                require(owner == session || machine instanceof TtlNodeMachine, "present by another session's node");
-                present = true;
-            } else if (notice.kind() == NodeNotice.Kind.ABSENT) {
-                present = false;
+        private void send(int ticket, Op op, byte[] data, int version, BiConsumer<String, NodeSnapshot> done) {
+            send(new Request(op, PATH, data, version, null, done, failure -> tell(new NodeInput.Failed(ticket, failure))));
+        }
+
+        /** Delivers an event, as a driver does: not after the end. */
+        void tell(Object what, Runnable event) {
+            log(index + " " + what);
+            if (!finished) {
+                event.run();
             }
+        }
+
+        void setData(String data) {
+            tell("wants " + data, () -> machine.setData(bytes(data)));
+        }
+
+        void stop(byte[] finalData) {
+            tell("stops", () -> machine.stop(finalData));
+        }
+
+        void refresh() {
+            tell("refreshes", machine::changed);
+        }
+
+        private void duplicateEvent() {
+            if (watches()) {
+                tell("changed again", watcher);
+            }
+        }
+
+        void send(Request request) {
+            require(!finished, "request after the end: " + request);
+            log(index + "   sends " + request);
+            requests.add(request);
+        }
+
+        void after(int attempt, Runnable action) {
+            require(!finished, "pause after the end");
+            pauses.add(action);
+            attempts.add(attempt);
+        }
+
+        private void send(int ticket, Op op, String path, byte[] data, int version, String other) {
+            BiConsumer<String, NodeSnapshot> done = (whole, node) -> {
+                switch (op) {
+                    case WATCH -> machine.watching(ticket);
+                    case READ, SYNC_AND_READ, LIST -> machine.seen(ticket, node);
+                    default -> machine.done(ticket, node);
+                }
+            };
+            send(new Request(op, path, data, version, other, done, failure -> machine.failed(ticket, failure)));
+        }
+
+        @Override
+        public void watch(int ticket, String path) {
+            watcher = machine::changed;
+            send(ticket, Op.WATCH, path, bytes(""), -1, null);
+        }
+
+        @Override
+        public void read(int ticket, String path, boolean sync) {
+            send(ticket, sync ? Op.SYNC_AND_READ : Op.READ, path, bytes(""), -1, null);
+        }
+
+        @Override
+        public void list(int ticket, String path, boolean sync) {
+            send(ticket, Op.LIST, path, bytes(""), -1, null);
+        }
+
+        @Override
+        public void create(int ticket, String path, byte[] data) {
+            send(ticket, Op.CREATE, path, data, -1, null);
+        }
+
+        @Override
+        public void createSequential(int ticket, String prefix, byte[] data, Consumer<String> named) {
+            BiConsumer<String, NodeSnapshot> done = (whole, node) -> {
+                named.accept(whole);
+                machine.done(ticket, node);
+            };
+            send(new Request(Op.CREATE_SEQUENTIAL, prefix, data, -1, null, done, failure -> machine.failed(ticket, failure)));
+        }
+
+        @Override
+        public void createWithTtl(int ticket, String path, byte[] data, long ttlMillis, String child) {
+            send(ticket, Op.CREATE_WITH_TTL, path, data, -1, child);
+        }
+
+        @Override
+        public void write(int ticket, String path, byte[] data, int version) {
+            send(ticket, Op.WRITE, path, data, version, null);
+        }
+
+        @Override
+        public void delete(int ticket, String path, int version) {
+            send(ticket, Op.DELETE, path, bytes(""), version, null);
+        }
+
+        @Override
+        public void replace(int ticket, String path, byte[] data, int version) {
+            send(ticket, Op.REPLACE, path, data, version, null);
+        }
+
+        @Override
+        public void pause(int ticket, int attempt) {
+            after(attempt, () -> machine.pauseOver(ticket));
+        }
+
+        @Override
+        public byte[] edited(byte[] own, byte[] found) {
+            return merger.apply(own, found);
+        }
+
+        @Override
+        public void named(String path) {
+            name = ZnodePath.name(path);
+        }
+
+        @Override
+        public void present(NodeSnapshot snapshot) {
+            report(snapshot);
+            require(snapshot.owner() == session || machine instanceof TtlNodeMachine, "present by another session's node");
+            present = true;
+        }
+
+        @Override
+        public void absent(Absence reason) {
+            report(reason);
+            present = false;
+        }
+
+        @Override
+        public void declined(byte[] data, byte[] kept) {
+            report(DECLINED);
+        }
+
+        private void report(Object report) {
+            require(!finished, "report after the end: " + report);
+            log(index + "   reports " + report);
+            reports.add(report);
+        }
+
+        @Override
+        public void finished() {
+            require(!finished, "finishes twice");
+            finished = true;
         }
 
         /** Takes one step without a fault. Returns false if there is none. */
         boolean progress() {
             if (!pauses.isEmpty() && random.nextInt(8) == 0) {
-                tell(new NodeInput.PauseOver(pauses.remove()));
+                tell("pause over", pauses.remove());
             } else if (!connected && session != 0) {
                 resume();
             } else if (session == 0) {
                 renew();
             } else if (!answers.isEmpty() && (requests.isEmpty() || random.nextBoolean())) {
-                tell(answers.poll());
+                deliver(answers.poll());
             } else if (!requests.isEmpty()) {
                 answers.add(serve(this, session, requests.poll()));
             } else if (!pauses.isEmpty()) {
-                tell(new NodeInput.PauseOver(pauses.remove()));
+                tell("pause over", pauses.remove());
             } else {
                 return false;
             }
             return true;
+        }
+
+        private void deliver(Answer answer) {
+            tell(answer, answer.delivery());
         }
 
         void breakConnection() {
@@ -385,23 +605,23 @@ final class NodeWorld {
             connected = false;
             log(index + " breaks");
             // replies in flight are lost; the machine repeats reads, and the outcome of other requests is unknown
-            List<NodeInput> failures = new ArrayList<>();
-            List<NodeOutput> again = new ArrayList<>();
-            for (NodeInput answer : answers) {
-                if (reads.containsKey(ticketOf(answer))) {
-                    again.add(reads.get(ticketOf(answer)));
-                } else if (ticketOf(answer) != 0) {
-                    failures.add(new NodeInput.Failed(ticketOf(answer), NodeFailure.OUTCOME_UNKNOWN));
+            List<Answer> failures = new ArrayList<>();
+            List<Request> again = new ArrayList<>();
+            for (Answer answer : answers) {
+                if (answer.request() != null && answer.request().isRead()) {
+                    again.add(answer.request());
+                } else if (answer.request() != null) {
+                    failures.add(failure(answer.request(), NodeFailure.OUTCOME_UNKNOWN));
                 }
             }
-            for (NodeOutput request : requests) {
-                if (isRead(request)) {
+            for (Request request : requests) {
+                if (request.isRead()) {
                     again.add(request);
                 } else if (random.nextInt(3) == 0) {
                     again.add(request); // had not been sent
                 } else {
                     late.add(request);
-                    failures.add(new NodeInput.Failed(ticketOf(request), NodeFailure.OUTCOME_UNKNOWN));
+                    failures.add(failure(request, NodeFailure.OUTCOME_UNKNOWN));
                 }
             }
             answers.clear();
@@ -410,16 +630,15 @@ final class NodeWorld {
             if (random.nextBoolean()) {
                 late.clear(); // lost with the connection
             }
-            failures.forEach(this::tell);
-            tell(new NodeInput.SessionDown());
+            failures.forEach(this::deliver);
+            tell("is down", events::sessionDown);
             require(!present || finished, "present without a connection");
         }
 
         private void resume() {
             connected = true;
             late.clear(); // the ensemble rejects requests of the former connection
-            log(index + " resumes");
-            tell(new NodeInput.SessionUp(session));
+            tell("resumes", () -> events.sessionUp(session));
         }
 
         void lose() {
@@ -428,8 +647,7 @@ final class NodeWorld {
             }
             dying = session;
             session = 0;
-            log(index + " loses " + dying);
-            tell(new NodeInput.SessionLost(dying));
+            tell("loses " + dying, () -> events.sessionLost(dying));
         }
 
         boolean expire() {
@@ -461,16 +679,13 @@ final class NodeWorld {
             session = ++lastSession;
             sessions.add(session);
             connected = true;
-            log(index + " renews " + session);
-            tell(new NodeInput.SessionUp(session));
+            tell("renews " + session, () -> events.sessionUp(session));
         }
 
         /** Executes a request of a lost session that is still in flight inside the ensemble. */
         void serveLate() {
             if (dying != 0 && !late.isEmpty()) {
-                NodeOutput request = late.poll();
-                NodeInput answer = serve(this, dying, request);
-                log(index + " late " + request + " -> " + answer);
+                log(index + " late " + serve(this, dying, late.poll()));
                 lateServed++;
             }
         }
@@ -478,46 +693,12 @@ final class NodeWorld {
         @Override
         public String toString() {
             return index + " session=" + session + " dying=" + dying + " connected=" + connected + " " + machine
-                    + " requests=" + requests + " answers=" + answers + " pauses=" + pauses + "\n";
+                    + " requests=" + requests + " answers=" + answers + " pauses=" + pauses.size() + "\n";
         }
     }
 
-    private static int ticketOf(NodeInput input) {
-        return switch (input.kind()) {
-            case SEEN -> ((NodeInput.Seen) input).ticket();
-            case DONE -> ((NodeInput.Done) input).ticket();
-            case NUMBERED -> ((NodeInput.Numbered) input).done().ticket();
-            case FAILED -> ((NodeInput.Failed) input).ticket();
-            case WATCHING -> ((NodeInput.Watching) input).ticket();
-            default -> 0;
-        };
-    }
-
-    private static int ticketOf(NodeOutput output) {
-        return switch (output.kind()) {
-            case CREATE -> ((NodeOutput.Create) output).ticket();
-            case CREATE_WITH_TTL -> ((NodeOutput.CreateWithTtl) output).ticket();
-            case WRITE -> ((NodeOutput.Write) output).ticket();
-            case REMOVE -> ((NodeOutput.Remove) output).ticket();
-            case REPLACE -> ((NodeOutput.Replace) output).ticket();
-            case READ -> ((NodeOutput.Read) output).ticket();
-            case WATCH -> ((NodeOutput.Watch) output).ticket();
-            case FOR_CHILD -> ticketOf(((NodeOutput.ForChild) output).output());
-            case CREATE_SEQUENTIAL -> ticketOf(((NodeOutput.CreateSequential) output).creation());
-            default -> 0;
-        };
-    }
-
-    private static boolean isRead(NodeOutput output) {
-        return switch (output.kind()) {
-            case READ, WATCH -> true;
-            case FOR_CHILD -> isRead(((NodeOutput.ForChild) output).output());
-            default -> false;
-        };
-    }
-
     static byte[] bytes(String text) {
-        return text.getBytes(java.nio.charset.StandardCharsets.UTF_8);
+        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     static boolean holds(NodeSnapshot snapshot, String text) {

@@ -3,31 +3,24 @@ package dev.baton.recipes.internal.statemachine;
 import static dev.baton.recipes.internal.statemachine.NodeWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.function.Function;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@link SequentialNodeMachine} with all faults of {@link NodeWorld}, which also checks that no session ever has two
+ * {@link EphemeralNodeMachine#sequential} with all faults of {@link NodeWorld}, which also checks that no session ever has two
  * znodes.
  */
 class SequentialNodeSimTest {
     private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
 
-    private static SequentialNodeMachine presence(NodeWorld world, String data) {
+    private static Function<NodeCommands, NodeEvents> presence(NodeWorld world, String data) {
         UUID id = new UUID(world.random().nextLong(), world.random().nextLong());
-        return new SequentialNodeMachine(id, "name", bytes(data), null);
-    }
-
-    /** The last reported name. */
-    private static String nameOf(NodeWorld.Side side) {
-        return side.notices.stream()
-                .filter(NodeNotice.Named.class::isInstance)
-                .map(notice -> ((NodeNotice.Named) notice).name())
-                .reduce("none", (before, now) -> now);
+        return commands -> EphemeralNodeMachine.sequential(commands, NodeWorld.PATH + "/name", bytes(data), id);
     }
 
     private static void requirePresent(NodeWorld world, NodeWorld.Side side, String data, long seed) {
-        NodeSnapshot node = world.below.getOrDefault(nameOf(side), NodeSnapshot.MISSING);
+        NodeSnapshot node = world.below.getOrDefault(side.name, NodeSnapshot.MISSING);
         world.require(side.present, "not present, seed " + seed);
         world.require(NodeWorld.holds(node, data), "not as told, seed " + seed);
         world.require(node.owner() == side.session, "not owned by the session, seed " + seed);
@@ -41,7 +34,7 @@ class SequentialNodeSimTest {
             NodeWorld.Side first = world.add(presence(world, "first"));
             NodeWorld.Side second = world.add(presence(world, "second"));
             world.shake(world.random().nextInt(80));
-            first.tell(new NodeInput.Desired(bytes("changed")));
+            first.setData("changed");
             if (world.random().nextBoolean()) {
                 world.foreignDeleteBelow();
             }
@@ -62,13 +55,13 @@ class SequentialNodeSimTest {
             NodeWorld.Side side = world.add(presence(world, "a"));
             world.shake(world.random().nextInt(20));
             world.settle();
-            String name = nameOf(side);
+            String name = side.name;
             for (int round = 0; round < 3; round++) {
                 world.foreignDeleteBelow();
                 world.shake(world.random().nextInt(20));
                 world.settle();
                 requirePresent(world, side, "a", seed);
-                world.require(nameOf(side).equals(name), "another name than " + name + ", seed " + seed);
+                world.require(side.name.equals(name), "another name than " + name + ", seed " + seed);
             }
         }
     }
@@ -83,7 +76,7 @@ class SequentialNodeSimTest {
             NodeWorld.Side side = world.add(presence(world, "a"));
             world.shake(world.random().nextInt(40));
             int before = world.foundByName;
-            side.tell(new NodeInput.Stop(seed % 2 == 0 ? bytes("bye") : null));
+            side.stop(seed % 2 == 0 ? bytes("bye") : null);
             world.shake(world.random().nextInt(40));
             world.settle();
             world.require(side.finished, "never finishes, seed " + seed);
@@ -102,7 +95,7 @@ class SequentialNodeSimTest {
             NodeWorld world = new NodeWorld(seed);
             NodeWorld.Side side = world.add(presence(world, "a"));
             world.settle();
-            long before = world.below.get(nameOf(side)).czxid();
+            long before = world.below.get(side.name).czxid();
             side.breakConnection();
             side.lose();
             while (!side.present) {
@@ -111,7 +104,7 @@ class SequentialNodeSimTest {
             }
             world.require(world.below.size() == 1, "none or two, seed " + seed);
             requirePresent(world, side, "a", seed);
-            world.require(world.below.get(nameOf(side)).czxid() > before, "the former, seed " + seed);
+            world.require(world.below.get(side.name).czxid() > before, "the former, seed " + seed);
         }
     }
 }

@@ -3,14 +3,17 @@ package dev.baton.recipes.internal.statemachine;
 import static dev.baton.recipes.internal.statemachine.NodeWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.recipes.internal.statemachine.NodeWorld.Op;
+import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** {@link TtlNodeMachine} with all faults of {@link NodeWorld}. */
 class TtlNodeSimTest {
     private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
 
-    private static TtlNodeMachine upkeep(String data) {
-        return new TtlNodeMachine(bytes(data), "touch", 1_000);
+    private static Function<NodeCommands, NodeEvents> upkeep(String data) {
+        return commands -> new TtlNodeMachine(commands, NodeWorld.PATH, bytes(data), 1_000);
     }
 
     /** The test deletes both znodes, as after their time to live, or only the child. */
@@ -20,7 +23,7 @@ class TtlNodeSimTest {
             NodeWorld world = new NodeWorld(seed);
             NodeWorld.Side side = world.add(upkeep("a"));
             world.shake(world.random().nextInt(60));
-            side.tell(new NodeInput.Desired(bytes("b")));
+            side.setData("b");
             world.shake(world.random().nextInt(60));
             if (world.random().nextInt(3) > 0) {
                 world.foreignDeleteBelow();
@@ -29,7 +32,7 @@ class TtlNodeSimTest {
                 world.foreignDelete();
             }
             world.shake(world.random().nextInt(20));
-            side.tell(new NodeInput.Changed());
+            side.refresh();
             world.settle();
             world.require(side.present, "not present at the end, seed " + seed);
             world.require(NodeWorld.holds(world.node, "b"), "not as wished, seed " + seed);
@@ -47,12 +50,12 @@ class TtlNodeSimTest {
         NodeSnapshot before = world.node;
         for (int refresh = 1; refresh <= 5; refresh++) {
             int version = world.below.get("touch").version();
-            side.tell(new NodeInput.Changed());
+            side.refresh();
             world.settle();
             assertThat(world.below.get("touch").version()).isEqualTo(version + 1);
         }
         assertThat(world.node).isEqualTo(before);
-        assertThat(side.notices).hasSize(1);
+        assertThat(side.reports).hasSize(1);
     }
 
     /** The znode has the data of the last writer, and both machines stop writing. */
@@ -66,7 +69,7 @@ class TtlNodeSimTest {
             world.shake(world.random().nextInt(60));
             world.settle();
             world.require(first.present && second.present, "not both, seed " + seed);
-            first.tell(new NodeInput.Desired(bytes("third")));
+            first.setData("third");
             world.settle();
             world.require(NodeWorld.holds(world.node, "third"), "not as wished last, seed " + seed);
         }
@@ -79,7 +82,7 @@ class TtlNodeSimTest {
             NodeWorld.Side side = world.add(upkeep("a"));
             world.shake(world.random().nextInt(40));
             world.settle();
-            side.tell(new NodeInput.Stop());
+            side.stop(null);
             world.require(side.finished, "does not finish, seed " + seed);
             world.settle();
             world.require(NodeWorld.holds(world.node, "a"), "gone, seed " + seed);
@@ -92,20 +95,20 @@ class TtlNodeSimTest {
     @Test
     void aRefusalIsReported() {
         NodeWorld world = new NodeWorld(1);
-        world.declined = request -> request.kind() == NodeOutput.Kind.CREATE_WITH_TTL;
+        world.declined = request -> request.op() == Op.CREATE_WITH_TTL;
         NodeWorld.Side side = world.add(upkeep("a"));
         for (int i = 0; i < 200; i++) {
             side.progress();
         }
         assertThat(side.attempts).hasSizeGreaterThan(10).isSorted().doesNotHaveDuplicates();
-        assertThat(side.notices).hasSize(2).endsWith(new NodeNotice.Absent(NodeNotice.Absence.REFUSED));
-        world.declined = request -> request instanceof NodeOutput.Write write && write.data().length > 3;
+        assertThat(side.reports).hasSize(2).endsWith(Absence.REFUSED);
+        world.declined = request -> request.op() == Op.WRITE && request.data().length > 3;
         world.settle();
         assertThat(side.present).isTrue();
-        side.notices.clear();
-        side.tell(new NodeInput.Desired(bytes("too much")));
+        side.reports.clear();
+        side.setData("too much");
         world.settle();
-        assertThat(side.notices).extracting(NodeNotice::kind).contains(NodeNotice.Kind.DECLINED);
+        assertThat(side.reports).contains(NodeWorld.DECLINED);
         assertThat(NodeWorld.holds(world.node, "a")).isTrue();
         assertThat(side.present).isTrue();
     }
@@ -115,17 +118,16 @@ class TtlNodeSimTest {
     void aRefusalDoesNotLoseAnExistingZnode() {
         NodeWorld world = new NodeWorld(1);
         world.foreignWrite(bytes("a"));
-        world.declined = request -> request instanceof NodeOutput.Write write && write.data().length > 3
-                || request instanceof NodeOutput.CreateWithTtl create && create.data().length > 3;
+        world.declined = request -> request.data().length > 3;
         NodeWorld.Side side = world.add(upkeep("a"));
         world.settle();
-        side.tell(new NodeInput.Desired(bytes("too much")));
+        side.setData("too much");
         world.settle();
-        assertThat(side.notices).extracting(NodeNotice::kind).contains(NodeNotice.Kind.DECLINED);
+        assertThat(side.reports).contains(NodeWorld.DECLINED);
         assertThat(side.present).isTrue();
 
         world.foreignDelete();
-        side.tell(new NodeInput.Desired(bytes("too much again")));
+        side.setData("too much again");
         world.settle();
         assertThat(NodeWorld.holds(world.node, "a")).isTrue();
         assertThat(side.present).isTrue();
@@ -138,9 +140,9 @@ class TtlNodeSimTest {
         world.settle();
         world.node = NodeSnapshot.MISSING; // before this one looks
         world.foreignWrite(bytes("a"));
-        side.tell(new NodeInput.Changed());
+        side.refresh();
         world.settle();
-        assertThat(side.notices).endsWith(new NodeNotice.Present(world.node)).hasSize(2);
+        assertThat(side.reports).endsWith(world.node).hasSize(2);
     }
 
     /** The machine reports an update when the znode has it, even if other clients write before the round ends. */
@@ -150,7 +152,7 @@ class TtlNodeSimTest {
             NodeWorld world = new NodeWorld(seed);
             NodeWorld.Side side = world.add(upkeep("a"));
             world.settle();
-            side.tell(new NodeInput.Desired(bytes("b")));
+            side.setData("b");
             for (int i = 0; i < 30; i++) {
                 world.shake(1);
                 if (NodeWorld.holds(world.node, "b")) {
@@ -159,9 +161,9 @@ class TtlNodeSimTest {
             }
             world.settle();
             world.require(
-                    side.notices.stream()
-                            .anyMatch(notice -> notice instanceof NodeNotice.Present there
-                                    && NodeWorld.holds(there.snapshot(), "b")),
+                    side.reports.stream()
+                            .anyMatch(report -> report instanceof NodeSnapshot there
+                                    && NodeWorld.holds(there, "b")),
                     "never told, seed " + seed);
         }
     }
