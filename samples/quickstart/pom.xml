@@ -34,6 +34,11 @@
       <groupId>dev.baton</groupId>
       <artifactId>baton-server</artifactId>
     </dependency>
+    <!-- The ensemble in this process. -->
+    <dependency>
+      <groupId>dev.baton</groupId>
+      <artifactId>baton-testing</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>

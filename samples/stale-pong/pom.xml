@@ -34,6 +34,11 @@
       <groupId>dev.baton</groupId>
       <artifactId>baton-server</artifactId>
     </dependency>
+    <!-- The ensemble in this process. -->
+    <dependency>
+      <groupId>dev.baton</groupId>
+      <artifactId>baton-testing</artifactId>
+    </dependency>
     <!-- The client that trusts a pong. -->
     <dependency>
       <groupId>org.apache.curator</groupId>

@@ -1,5 +1,6 @@
 /** The server, as a program and for embedding. */
-@SuppressWarnings("requires-automatic") // the Prometheus library has no descriptors
+// The Prometheus library has no descriptors, and the module of the test kit is built later.
+@SuppressWarnings({"requires-automatic", "module"})
 module dev.baton.server {
     requires dev.baton.server.core;
     requires dev.baton.wire;
@@ -24,6 +25,8 @@ module dev.baton.server {
     requires static org.jspecify;
 
     exports dev.baton.server;
+    exports dev.baton.server.internal to
+            dev.baton.testing;
 
     opens dev.baton.server.main to
             info.picocli;

@@ -1,5 +1,7 @@
 package dev.baton.server;
 
+import dev.baton.server.internal.FaultHooks;
+import java.nio.channels.FileChannel;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.server.auth.AuthPolicy;
 import dev.baton.server.driver.AuditLog;
@@ -69,7 +71,7 @@ public final class BatonServer implements AutoCloseable {
     private final @Nullable PeerTransport peers;
     private final @Nullable AdminHttpServer http;
     private final ServerEnd ended;
-    private final @Nullable ServerFaults faults;
+    private final FaultHooks hooks;
     private boolean closed;
 
     private BatonServer(
@@ -81,7 +83,7 @@ public final class BatonServer implements AutoCloseable {
             @Nullable PeerTransport peers,
             @Nullable AdminHttpServer http,
             ServerEnd ended,
-            @Nullable ServerFaults faults) {
+            FaultHooks hooks) {
         this.options = options;
         this.eventLoop = eventLoop;
         this.storage = storage;
@@ -90,7 +92,7 @@ public final class BatonServer implements AutoCloseable {
         this.peers = peers;
         this.http = http;
         this.ended = ended;
-        this.faults = faults;
+        this.hooks = hooks;
     }
 
     /**
@@ -104,19 +106,10 @@ public final class BatonServer implements AutoCloseable {
      */
     @CheckReturnValue
     public static BatonServer start(ServerOptions options) {
-        return start(options, null);
-    }
-
-    /**
-     * Starts a server as {@link #start(ServerOptions)} does, for tests.
-     *
-     * @param faults causes faults of this server; null for none
-     */
-    @CheckReturnValue
-    public static BatonServer start(ServerOptions options, @Nullable ServerFaults faults) {
         long begun = System.nanoTime();
+        FaultHooks hooks = FaultHooks.current();
         ServerEnd ended = new ServerEnd();
-        ServerEventLoop eventLoop = ServerEventLoop.create(ended);
+        ServerEventLoop eventLoop = ServerEventLoop.create(ended, hooks);
         FileStorage storage = null;
         AdminHttpServer http = null;
         try {
@@ -127,9 +120,7 @@ public final class BatonServer implements AutoCloseable {
             DirectoryOwner.requireFreePorts(validated);
             StorageCompletions completions = new StorageCompletions(eventLoop.executor(), ended);
             FileStorageOptions files = OptionMapper.storage(validated);
-            storage = faults == null
-                    ? new FileStorage(files, completions)
-                    : new FileStorage(files, completions, faults.disk());
+            storage = new FileStorage(files, completions, (path, modes) -> hooks.onFile(FileChannel.open(path, modes)));
             RecoveredState found = storage.recover();
             RecoveredState recovered = DirectoryOwner.check(
                     validated, storage.awaitsData(found) ? DirectoryOwner.awaitData(validated, found) : found);
@@ -139,7 +130,7 @@ public final class BatonServer implements AutoCloseable {
                 storage.saveEnsemble(recovered.ensemble());
             }
             ServerOptions checked = DirectoryOwner.withMembersInForce(validated, recovered);
-            BatonServer server = start(checked, eventLoop, storage, completions, recovered, http, ended, faults);
+            BatonServer server = start(checked, eventLoop, storage, completions, recovered, http, ended, hooks);
             ended.onFailure(() -> server.end(true));
             LOG.info(
                     "listening address={} dataDir={} zxid=0x{} znodes={} startMillis={}",
@@ -157,10 +148,10 @@ public final class BatonServer implements AutoCloseable {
             }
             return server;
         } catch (IOException e) {
-            abort(options, eventLoop, storage, http, faults);
+            abort(options, eventLoop, storage, http, hooks);
             throw new UncheckedIOException(e.getMessage(), e);
         } catch (RuntimeException | Error e) {
-            abort(options, eventLoop, storage, http, faults);
+            abort(options, eventLoop, storage, http, hooks);
             throw e;
         }
     }
@@ -173,7 +164,7 @@ public final class BatonServer implements AutoCloseable {
             RecoveredState recovered,
             @Nullable AdminHttpServer http,
             ServerEnd ended,
-            @Nullable ServerFaults faults)
+            FaultHooks hooks)
             throws IOException {
         ClientSecurity security = OptionMapper.security(options);
         ClientSecurity.Tls tls = security.tls();
@@ -202,7 +193,8 @@ public final class BatonServer implements AutoCloseable {
         OwnHostName.await(OptionMapper.secureEndpoint(options));
         PeerTransport peers = peers(options, eventLoop, storage, driver, acceptor);
         try {
-            serve(options, eventLoop, driver, acceptor, peers, faults);
+            hooks.onStart(eventLoop.executor());
+            serve(options, eventLoop, driver, acceptor, peers);
         } catch (IOException | RuntimeException | Error e) {
             await(eventLoop, () -> closePorts(acceptor, peers));
             throw e;
@@ -214,7 +206,7 @@ public final class BatonServer implements AutoCloseable {
         if (http != null) {
             http.serve(commands, eventLoop.executor());
         }
-        return new BatonServer(options, eventLoop, storage, driver, acceptor, peers, http, ended, faults);
+        return new BatonServer(options, eventLoop, storage, driver, acceptor, peers, http, ended, hooks);
     }
 
     private static void serve(
@@ -222,12 +214,8 @@ public final class BatonServer implements AutoCloseable {
             ServerEventLoop eventLoop,
             ServerDriver driver,
             ClientAcceptor acceptor,
-            @Nullable PeerTransport peers,
-            @Nullable ServerFaults faults)
+            @Nullable PeerTransport peers)
             throws IOException {
-        if (faults != null) {
-            faults.begin(eventLoop, acceptor, peers);
-        }
         await(eventLoop, () -> {
             driver.start();
             if (peers != null) {
@@ -328,11 +316,9 @@ public final class BatonServer implements AutoCloseable {
             ServerEventLoop eventLoop,
             @Nullable FileStorage storage,
             @Nullable AdminHttpServer http,
-            @Nullable ServerFaults faults) {
+            FaultHooks hooks) {
         audit(options, AuditLog::startFailed);
-        if (faults != null) {
-            faults.end();
-        }
+        hooks.onEnd();
         if (http != null) {
             http.close();
         }
@@ -469,10 +455,8 @@ public final class BatonServer implements AutoCloseable {
             driver.stop();
             return closePorts(acceptor, peers);
         });
-        if (faults != null) {
-            // A paused server stops before it reads what has arrived during the pause.
-            faults.end();
-        }
+        // A paused server stops before it reads what has arrived during the pause.
+        hooks.onEnd();
         try {
             resultOf(stopped);
         } catch (IllegalStateException e) {
@@ -492,7 +476,7 @@ public final class BatonServer implements AutoCloseable {
     }
 
     /** Runs work on the event loop and returns its result. */
-    static <T> T await(ServerEventLoop eventLoop, Callable<T> work) {
+    private static <T> T await(ServerEventLoop eventLoop, Callable<T> work) {
         return resultOf(submit(eventLoop, work));
     }
 

@@ -5,7 +5,6 @@
  *   <li>{@link dev.baton.server.BatonServer} is one running server.
  *   <li>{@link dev.baton.server.ServerOptions} holds its settings, and {@link dev.baton.server.OptionTable} lists all
  *       options.
- *   <li>{@link dev.baton.server.InProcessEnsemble} runs an ensemble in one process, for tests.
  * </ul>
  *
  * <p>This package reads no configuration files and no system properties; {@code dev.baton.server.config} does. Several

@@ -26,7 +26,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Runs members in this JVM with real sockets and files. Each start of a member gets a separate list of members. */
-final class ChangingEnsemble implements AutoCloseable {
+public final class ChangingEnsemble implements AutoCloseable {
     static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Duration TICK = Duration.ofMillis(200);
 
@@ -43,6 +43,18 @@ final class ChangingEnsemble implements AutoCloseable {
 
     ChangingEnsemble(Path dir) {
         this.dir = dir;
+    }
+
+    /** Starts the members 1 to 3, each with a port for HTTP. */
+    public static ChangingEnsemble withHttp(Path dir, UnaryOperator<ServerOptions> settings) {
+        ChangingEnsemble ensemble = new ChangingEnsemble(dir);
+        for (long id = 1; id <= 3; id++) {
+            ensemble.start(
+                    id,
+                    ensemble.list(1, 2, 3),
+                    options -> settings.apply(options.with(AdminOptions.ENABLED, true).with(AdminOptions.PORT, 0)));
+        }
+        return ensemble;
     }
 
     private int port() {
@@ -114,7 +126,7 @@ final class ChangingEnsemble implements AutoCloseable {
         }
     }
 
-    BatonServer server(long id) {
+    public BatonServer server(long id) {
         return running.get(id);
     }
 
@@ -150,7 +162,7 @@ final class ChangingEnsemble implements AutoCloseable {
     }
 
     /** Waits until these members serve the same leader, and returns that leader. */
-    long awaitServing(long... ids) {
+    public long awaitServing(long... ids) {
         long[] leader = new long[1];
         await().atMost(LIMIT).until(() -> {
             SortedSet<Long> leaders = new TreeSet<>();

@@ -1,8 +1,8 @@
 package dev.baton.testing;
 
+import java.util.Map;
 import dev.baton.server.BatonServer;
 import dev.baton.server.OptionTable;
-import dev.baton.server.ServerFaults;
 import dev.baton.server.ServerOptions;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -74,8 +74,8 @@ public final class EmbeddedBaton extends EmbeddedMember implements TestEnsemble 
         Path home = TemporaryDirectory.create("baton-embedded-");
         try {
             ServerOptions options = change.apply(defaults(home.resolve("data")));
-            ServerFaults faults = new ServerFaults();
-            return new EmbeddedBaton(home, options, faults, BatonServer.start(options, faults));
+            ServerFaults faults = new ServerFaults(1, Map.of());
+            return new EmbeddedBaton(home, options, faults, faults.start(options));
         } catch (RuntimeException | Error e) {
             TemporaryDirectory.delete(home);
             throw e;

@@ -1,9 +1,7 @@
 package dev.baton.testing;
 
 import com.google.errorprone.annotations.CheckReturnValue;
-import dev.baton.server.InProcessEnsemble;
 import dev.baton.server.OptionTable;
-import dev.baton.server.ServerFaults;
 import dev.baton.server.ServerOptions;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.baton.testing;
 
-import dev.baton.server.ServerFaults;
 import dev.baton.server.ServerOptions;
 import java.time.Duration;
 
@@ -39,12 +38,12 @@ abstract class EmbeddedMember implements TestMember {
 
     @Override
     public void fillDisk() {
-        faults().fillDisk();
+        faults().disk().fill();
     }
 
     @Override
     public void hangDisk() {
-        faults().hangDisk();
+        faults().disk().hang();
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.baton.testing;
 
 import dev.baton.server.BatonServer;
-import dev.baton.server.ServerFaults;
 import dev.baton.server.ServerOptions;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -23,7 +22,7 @@ final class Restart {
         long deadline = System.nanoTime() + WAIT_NANOS_MAX;
         while (true) {
             try {
-                return BatonServer.start(options, faults);
+                return faults.start(options);
             } catch (UncheckedIOException e) {
                 if (!isPortTaken(e) || System.nanoTime() - deadline > 0) {
                     throw e;

@@ -6,6 +6,7 @@
  *       with clients.
  *   <li>{@link dev.baton.testing.EmbeddedBaton} is one server in the test's process, and
  *       {@link dev.baton.testing.EmbeddedEnsemble} is an ensemble.
+ *   <li>{@link dev.baton.testing.InProcessEnsemble} also has observers, and shows the status of each member.
  *   <li>{@code dev.baton.testing.containers} has servers in containers, also Apache ZooKeeper.
  *   <li>{@code dev.baton.testing.history} finds errors in the results of your application.
  *   <li>{@link dev.baton.testing.FaultProxy} disturbs the connections between clients and a server.

@@ -29,7 +29,7 @@ record PackageMap(String root) {
 
     /** Packages of the server with I/O, threads or clocks. */
     private static final List<String> SERVER_WORLD =
-            List.of("net", "driver", "file", "backup", "config", "console", "main", "admin", "metrics");
+            List.of("net", "driver", "file", "backup", "config", "console", "main", "admin", "metrics", "internal");
 
     String[] all(List<String> names) {
         return names.stream().map(name -> root + "." + name).toArray(String[]::new);
@@ -78,9 +78,9 @@ record PackageMap(String root) {
                 .toList());
     }
 
-    /** Returns the packages that may use Netty: both ends of a socket, and their event loop. */
+    /** Returns the packages that may use Netty: both ends of a socket, their event loop, and the faults for tests. */
     String[] netty() {
-        return all(List.of("client.transport..", "server.net..", "server.driver.."));
+        return all(List.of("client.transport..", "server.net..", "server.driver..", "server.internal", "testing"));
     }
 
     /**
@@ -121,6 +121,11 @@ record PackageMap(String root) {
     String[] clientForRecipes() {
         return all(
                 List.of("client", "client.error", "client.event", "client.cache", "client.stream", "client.internal"));
+    }
+
+    /** Returns the package with the server's hooks for tests. */
+    String[] serverHooks() {
+        return all(List.of("server.internal"));
     }
 
     /** Returns the packages that read the environment of the process. */

@@ -212,12 +212,12 @@ final class Rules {
                 .allowEmptyShould(true);
     }
 
-    /** Rule 4: the testing module uses only the API, as applications do, and the hooks of the client. */
+    /** Rule 4: the testing module uses only the API, as applications do, and the hooks of client and server. */
     static ArchRule testingUsesTheApi(PackageMap packages) {
         return arrow(
                 packages,
                 packages.testing(),
-                concat(packages.api(), packages.clientForRecipes(), packages.vocabulary(), packages.testing()));
+                concat(packages.api(), packages.clientForRecipes(), packages.serverHooks(), packages.vocabulary(), packages.testing()));
     }
 
     /** Rule 5: signatures of the API mention only types of the API. */

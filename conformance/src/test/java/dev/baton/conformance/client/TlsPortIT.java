@@ -17,7 +17,7 @@ import dev.baton.data.AclId;
 import dev.baton.data.ClientInfo;
 import dev.baton.data.Perms;
 import dev.baton.server.BatonServer;
-import dev.baton.server.InProcessEnsemble;
+import dev.baton.testing.InProcessEnsemble;
 import dev.baton.server.OptionTable;
 import dev.baton.server.SecurityOptions;
 import dev.baton.server.ServerOptions;

@@ -1,6 +1,6 @@
 package dev.baton.conformance.harness;
 
-import dev.baton.server.InProcessEnsemble;
+import dev.baton.testing.InProcessEnsemble;
 import dev.baton.server.OptionTable;
 import dev.baton.server.file.SessionSecret;
 import dev.baton.server.session.SessionPasswords;

@@ -9,7 +9,7 @@ import dev.baton.conformance.harness.ServerKind;
 import dev.baton.conformance.harness.SharedServers;
 import dev.baton.data.Stat;
 import dev.baton.recipes.lock.Mutex;
-import dev.baton.server.InProcessEnsemble;
+import dev.baton.server.BatonServer;
 import dev.baton.server.tree.DataTree;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -45,7 +45,7 @@ class ModulesIT {
     private static final Map<String, Class<?>> MODULES = Map.of(
             "dev.baton.wire", Stat.class, "dev.baton.client", BatonClient.class, "dev.baton.recipes", Mutex.class);
     private static final Map<String, Class<?>> OTHER_MODULES =
-            Map.of("dev.baton.server.core", DataTree.class, "dev.baton.server", InProcessEnsemble.class);
+            Map.of("dev.baton.server.core", DataTree.class, "dev.baton.server", BatonServer.class);
 
     /** The packages that each module exports to all other modules. */
     private static final Map<String, Set<String>> EXPORTED = Map.of(

@@ -9,7 +9,7 @@ import java.nio.file.StandardCopyOption;
 
 /** Opens, renames and deletes files. Tests replace it to simulate disks that fail. */
 @FunctionalInterface
-interface FileOpener {
+public interface FileOpener {
     /** Opens real files. */
     FileOpener REAL = FileChannel::open;
 

@@ -47,12 +47,8 @@ public final class FileStorage implements Storage {
         this(options, listener, FileOpener.REAL);
     }
 
-    /** Creates a storage whose disk can have faults, for tests. */
-    public FileStorage(FileStorageOptions options, StorageListener listener, DiskFaults faults) {
-        this(options, listener, faults.opener());
-    }
-
-    FileStorage(FileStorageOptions options, StorageListener listener, FileOpener opener) {
+    /** Creates a storage that opens its files in another way, for example on a disk with faults. */
+    public FileStorage(FileStorageOptions options, StorageListener listener, FileOpener opener) {
         this.options = options;
         this.opener = opener;
         this.dir = new DataDir(options.dataDir(), options.logDir());

@@ -1,5 +1,7 @@
 package dev.baton.server.net;
 
+import dev.baton.server.internal.FaultHooks;
+import io.netty.channel.Channel;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
@@ -71,6 +73,21 @@ public final class ServerEventLoop implements AutoCloseable {
      */
     public static ServerEventLoop create(Consumer<Throwable> onError) {
         return create("baton-node", ServerEventLoop::strategy, onError);
+    }
+
+    /** Creates an event loop, as {@link #create(Consumer)} does, that passes each channel that it creates to the hooks. */
+    public static ServerEventLoop create(Consumer<Throwable> onError, FaultHooks hooks) {
+        ServerEventLoop plain = create(onError);
+        return new ServerEventLoop(
+                onError, plain.group, hooked(plain.serverChannels, hooks), hooked(plain.socketChannels, hooks));
+    }
+
+    private static <C extends Channel> ChannelFactory<C> hooked(ChannelFactory<C> factory, FaultHooks hooks) {
+        return () -> {
+            C channel = factory.newChannel();
+            hooks.onChannel(channel);
+            return channel;
+        };
     }
 
     /** Creates an event loop for rare work, as {@link #create(Consumer)} does. It sleeps as soon as it has no work. */

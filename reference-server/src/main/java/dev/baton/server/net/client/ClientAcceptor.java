@@ -77,7 +77,6 @@ public final class ClientAcceptor {
     private int probeCount;
     private long receivedBytes;
     private long droppedCount;
-    private boolean isolated;
 
     public ClientAcceptor(
             ServerEventLoop eventLoop,
@@ -156,7 +155,7 @@ public final class ClientAcceptor {
 
     private void accept(SocketChannel channel, boolean secure) {
         InetSocketAddress remote = channel.remoteAddress();
-        if (remote == null || isolated) {
+        if (remote == null) {
             channel.close();
             return;
         }
@@ -319,18 +318,6 @@ public final class ClientAcceptor {
         return refusals.count(reason);
     }
 
-    /** Closes all connections, and each new one at once, or ends this state. The sessions stay open. For tests. */
-    public void isolate(boolean on) {
-        isolated = on;
-        if (on) {
-            closeConnections();
-        }
-    }
-
-    private void closeConnections() {
-        List.copyOf(channels).forEach(SocketChannel::close);
-    }
-
     /**
      * Closes a part of the connections, evenly by age. The sessions stay open.
      *
@@ -354,7 +341,7 @@ public final class ClientAcceptor {
     public void close() {
         socket.close();
         secureSocket.close();
-        closeConnections();
+        List.copyOf(channels).forEach(SocketChannel::close);
         proofWorkers.close();
         if (handshakes != null) {
             handshakes.close();

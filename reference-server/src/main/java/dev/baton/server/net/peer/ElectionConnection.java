@@ -107,9 +107,6 @@ final class ElectionConnection extends ChannelInboundHandlerAdapter {
                 return;
             }
         }
-        if (connections.faults().loses(peer, true)) {
-            return;
-        }
         if (!channel.isWritable()) {
             newest = notification;
             return;
@@ -171,7 +168,7 @@ final class ElectionConnection extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf read = (ByteBuf) message;
         try {
-            if (!channel.isOpen() || connections.faults().loses(peer, false)) {
+            if (!channel.isOpen()) {
                 return;
             }
             process(read);
@@ -276,10 +273,6 @@ final class ElectionConnection extends ChannelInboundHandlerAdapter {
         }
         if (!PeerTls.mayBelongTo(said.sid(), channel, connections.settings())) {
             refuse(PeerRefusalReason.WRONG_CERTIFICATE, PeerTls.hostDiffers(said.sid()));
-            return false;
-        }
-        if (connections.faults().separates(said.sid())) {
-            close();
             return false;
         }
         if (!connections.called(this, said)) {

@@ -59,7 +59,6 @@ final class ElectionConnectionManager {
     private PeerSettings settings;
     private final Dialer dialer;
     private final PeerSasl sasl;
-    private final NetworkFaults faults;
     private final PeerRefusalCounter refusals;
     private final Consumer<ServerInput> node;
     private final BiConsumer<Long, Notification> listener;
@@ -134,10 +133,6 @@ final class ElectionConnectionManager {
             if (closed || connection != null || dialing) {
                 return;
             }
-            if (faults.separates(peer)) {
-                retryLater();
-                return;
-            }
             PeerSettings.Address address = nextAddress();
             if (address == null) {
                 return;
@@ -178,7 +173,7 @@ final class ElectionConnectionManager {
         }
 
         private boolean isUnwanted() {
-            return closed || connection != null || faults.separates(peer) || peers.get(peer) != this;
+            return closed || connection != null || peers.get(peer) != this;
         }
 
         private void failed(@Nullable SocketChannel channel, String reason) {
@@ -205,7 +200,7 @@ final class ElectionConnectionManager {
                 return;
             }
             ElectionConnection made = ElectionConnection.to(ElectionConnectionManager.this, channel, peer);
-            channel.pipeline().addLast(new SlowLink(faults), made);
+            channel.pipeline().addLast(made);
             established(made, peer);
             channel.config().setAutoRead(true);
         }
@@ -272,7 +267,6 @@ final class ElectionConnectionManager {
             Dialer dialer,
             @Nullable PeerTls tls,
             PeerSasl sasl,
-            NetworkFaults faults,
             PeerRefusalCounter refusals,
             BiConsumer<Long, Notification> listener,
             Consumer<ServerInput> node) {
@@ -280,7 +274,6 @@ final class ElectionConnectionManager {
         this.settings = settings;
         this.dialer = dialer;
         this.sasl = sasl;
-        this.faults = faults;
         this.refusals = refusals;
         this.listener = listener;
         this.node = node;
@@ -336,7 +329,7 @@ final class ElectionConnectionManager {
         }
         ElectionConnection connection = ElectionConnection.from(this, channel);
         anonymous++;
-        channel.pipeline().addLast(new SlowLink(faults), connection);
+        channel.pipeline().addLast(connection);
     }
 
     /**
@@ -564,27 +557,12 @@ final class ElectionConnectionManager {
         return sasl;
     }
 
-    NetworkFaults faults() {
-        return faults;
-    }
-
     PeerRefusalCounter refusals() {
         return refusals;
     }
 
     SharedArray sharedArray() {
         return sharedArray;
-    }
-
-    /** Closes all connections. The members then open new ones. */
-    void reset() {
-        peers.values().forEach(peer -> {
-            if (peer.connection != null) {
-                peer.connection.close();
-            } else {
-                peer.dialNow();
-            }
-        });
     }
 
     void close() {

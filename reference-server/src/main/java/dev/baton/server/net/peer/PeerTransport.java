@@ -57,7 +57,6 @@ public final class PeerTransport implements PeerConnections {
     private final ExecutorService workers;
     private final ExecutorService configThread;
     private final NameLookup names;
-    private final NetworkFaults faults = new NetworkFaults();
     private final PeerRefusalCounter refusals = new PeerRefusalCounter();
     private final ToldAddresses addresses = new ToldAddresses();
     private final PeerSettings settings;
@@ -105,14 +104,13 @@ public final class PeerTransport implements PeerConnections {
         sasl = new PeerSasl(eventLoop, settings.security().sasl());
         Dialer dialer = new Dialer(eventLoop, names, tls);
         election = new ElectionConnectionManager(
-                eventLoop, settings, dialer, tls, sasl, faults, refusals, this::heard, node);
+                eventLoop, settings, dialer, tls, sasl, refusals, this::heard, node);
         quorum = new QuorumConnectionManager(
                 eventLoop,
                 settings,
                 dialer,
                 tls,
                 sasl,
-                faults,
                 refusals,
                 addresses,
                 storage,
@@ -234,29 +232,6 @@ public final class PeerTransport implements PeerConnections {
     /** Returns the address for learners with the actual port, also if the configured port is 0. */
     public InetSocketAddress quorumAddress() {
         return quorum.address();
-    }
-
-    /**
-     * Silently discards messages to a member, from it, or both. Meanwhile no new connection to it succeeds. For tests.
-     */
-    public void cut(long peer, boolean to, boolean from) {
-        faults.cut(peer, to, from);
-    }
-
-    /** Delays all messages to and from the other members. For tests. */
-    public void delay(long nanos) {
-        faults.delay(nanos);
-    }
-
-    /**
-     * Ends the effect of {@link #cut} and {@link #delay}. After a cut, the existing connections have lost bytes, so the
-     * members replace them.
-     */
-    public void heal() {
-        if (faults.heal()) {
-            election.reset();
-            quorum.reset();
-        }
     }
 
     /** Closes both ports and all connections. The state machine receives no events for that. */

@@ -101,11 +101,6 @@ final class QuorumConnection extends ChannelInboundHandlerAdapter {
         channel.close();
     }
 
-    /** Closes the connection. The state machine receives an event. */
-    void close() {
-        channel.close();
-    }
-
     private void endTransfers() {
         if (receiver != null) {
             receiver.abort();
@@ -154,10 +149,6 @@ final class QuorumConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void write(ByteBuf bytes) {
-        if (connections.faults().loses(peer, true)) {
-            bytes.release();
-            return;
-        }
         bytesToChannel += bytes.readableBytes();
         channel.writeAndFlush(bytes, channel.voidPromise());
     }
@@ -234,7 +225,7 @@ final class QuorumConnection extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf read = (ByteBuf) message;
         try {
-            if (silent || connections.faults().loses(peer, false)) {
+            if (silent) {
                 return;
             }
             process(read);
@@ -313,10 +304,6 @@ final class QuorumConnection extends ChannelInboundHandlerAdapter {
         }
         if (!PeerTls.mayBelongTo(info.sid(), channel, connections.settings())) {
             refuse(PeerRefusalReason.WRONG_CERTIFICATE, PeerTls.hostDiffers(info.sid()));
-            return false;
-        }
-        if (connections.faults().separates(info.sid())) {
-            channel.close();
             return false;
         }
         if (!connections.introduced(this, info)) {

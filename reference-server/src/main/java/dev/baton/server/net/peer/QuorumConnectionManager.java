@@ -41,7 +41,6 @@ final class QuorumConnectionManager {
     private PeerSettings settings;
     private final Dialer dialer;
     private final PeerSasl sasl;
-    private final NetworkFaults faults;
     private final PeerRefusalCounter refusals;
     private final Storage storage;
     private final LongSupplier intakeBytesPending;
@@ -77,7 +76,7 @@ final class QuorumConnectionManager {
 
         private void ready(@Nullable SocketChannel channel, String failure) {
             boolean current = attempt == this && !closed;
-            if (!current || channel == null || !failure.isEmpty() || faults.separates(leader)) {
+            if (!current || channel == null || !failure.isEmpty()) {
                 if (channel != null) {
                     channel.close();
                 }
@@ -95,7 +94,7 @@ final class QuorumConnectionManager {
             connection.belongTo(leader);
             connections.put(leader, connection);
             toLeader = connection;
-            channel.pipeline().addLast(new SlowLink(faults), connection);
+            channel.pipeline().addLast(connection);
             node.accept(new ServerInput.PeerUp(leader, PeerConnectionType.QUORUM));
             channel.config().setAutoRead(true);
         }
@@ -107,7 +106,6 @@ final class QuorumConnectionManager {
             Dialer dialer,
             @Nullable PeerTls tls,
             PeerSasl sasl,
-            NetworkFaults faults,
             PeerRefusalCounter refusals,
             ToldAddresses addresses,
             Storage storage,
@@ -118,7 +116,6 @@ final class QuorumConnectionManager {
         this.settings = settings;
         this.dialer = dialer;
         this.sasl = sasl;
-        this.faults = faults;
         this.refusals = refusals;
         this.addresses = addresses;
         this.storage = storage;
@@ -155,7 +152,7 @@ final class QuorumConnectionManager {
             return;
         }
         anonymous++;
-        channel.pipeline().addLast(new SlowLink(faults), new QuorumConnection(this, channel, true));
+        channel.pipeline().addLast(new QuorumConnection(this, channel, true));
     }
 
     private boolean isLearner() {
@@ -242,7 +239,7 @@ final class QuorumConnectionManager {
         disconnect(leader);
         Attempt made = new Attempt(leader);
         attempt = made;
-        if (faults.separates(leader) || !settings.isPeer(leader)) {
+        if (!settings.isPeer(leader)) {
             eventLoop.executor().execute(() -> made.ready(null, "not a listed member"));
             return;
         }
@@ -366,10 +363,6 @@ final class QuorumConnectionManager {
         return sasl;
     }
 
-    NetworkFaults faults() {
-        return faults;
-    }
-
     PeerRefusalCounter refusals() {
         return refusals;
     }
@@ -380,11 +373,6 @@ final class QuorumConnectionManager {
 
     InetSocketAddress address() {
         return acceptor.address();
-    }
-
-    /** Closes all connections. */
-    void reset() {
-        List.copyOf(connections.values()).forEach(QuorumConnection::close);
     }
 
     void close() {

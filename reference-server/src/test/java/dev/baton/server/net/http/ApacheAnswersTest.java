@@ -2,13 +2,15 @@ package dev.baton.server.net.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.baton.data.Acl;
 import dev.baton.server.AdminOptions;
 import dev.baton.server.BatonServer;
 import dev.baton.server.GeneratedPart;
-import dev.baton.server.InProcessEnsemble;
+import dev.baton.server.ChangingEnsemble;
 import dev.baton.server.OptionTable;
 import dev.baton.server.RawClient;
 import dev.baton.wire.op.Create;
@@ -51,19 +53,14 @@ class ApacheAnswersTest {
 
     private static final String EMPTY = "empty ";
 
-    private static InProcessEnsemble ensemble;
+    private static ChangingEnsemble ensemble;
     private static RawClient client;
     private static JsonNode recorded;
 
     @BeforeAll
-    static void start() throws IOException {
-        ensemble = InProcessEnsemble.start(
-                3,
-                0,
-                options -> options.with(AdminOptions.ENABLED, true)
-                        .with(AdminOptions.PORT, 0)
-                        .with(OptionTable.SNAP_COUNT, 2));
-        ensemble.awaitServing(Duration.ofSeconds(90));
+    static void start(@TempDir Path dir) throws IOException {
+        ensemble = ChangingEnsemble.withHttp(dir, options -> options.with(OptionTable.SNAP_COUNT, 2));
+        ensemble.awaitServing(1, 2, 3);
         client = RawClient.session(server("follower").clientPort());
         client.call(new Create.Request("/recorded", new byte[1], Acl.OPEN, 1));
         client.call(new Exists.Request("/recorded", true));
@@ -79,14 +76,8 @@ class ApacheAnswersTest {
     }
 
     private static BatonServer server(String role) {
-        long leader = ensemble.leader().orElseThrow();
-        long id = role.equals("leader")
-                ? leader
-                : ensemble.ids().stream()
-                        .filter(other -> other != leader)
-                        .findFirst()
-                        .orElseThrow();
-        return ensemble.member(id);
+        long leader = ensemble.awaitServing(1, 2, 3);
+        return ensemble.server(role.equals("leader") ? leader : leader % 3 + 1);
     }
 
     static Stream<List<String>> commands() throws IOException {

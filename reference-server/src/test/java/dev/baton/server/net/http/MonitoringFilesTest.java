@@ -2,9 +2,10 @@ package dev.baton.server.net.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.io.TempDir;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.baton.server.AdminOptions;
-import dev.baton.server.InProcessEnsemble;
+import dev.baton.server.ChangingEnsemble;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ class MonitoringFilesTest {
     private static final Pattern NO_NAME = Pattern.compile("\\{[^}]*}|\\[[^]]*]|\\w+ by \\([^)]*\\)|\\bor\\b");
 
     @Test
-    void allSeriesExist() throws IOException {
+    void allSeriesExist(@TempDir Path dir) throws IOException {
         List<String> queries = new ArrayList<>();
         Files.readAllLines(FILES.resolve("alerts.yml")).stream()
                 .map(String::trim)
@@ -48,7 +49,7 @@ class MonitoringFilesTest {
                 .map(MatchResult::group)
                 .forEach(queried::add));
         assertThat(queried).contains("baton_ready", "quorum_size").doesNotContain("rate", "by");
-        assertThat(series()).containsAll(queried);
+        assertThat(series(dir)).containsAll(queried);
     }
 
     /** The other port for HTTP executes commands. */
@@ -71,12 +72,11 @@ class MonitoringFilesTest {
                 .collect(Collectors.toSet());
     }
 
-    private static Set<String> series() throws IOException {
-        try (InProcessEnsemble ensemble = InProcessEnsemble.start(
-                3, 0, options -> options.with(AdminOptions.ENABLED, true).with(AdminOptions.PORT, 0))) {
-            long leader = ensemble.awaitServing(Duration.ofSeconds(60));
+    private static Set<String> series(Path dir) throws IOException {
+        try (ChangingEnsemble ensemble = ChangingEnsemble.withHttp(dir, options -> options)) {
+            long leader = ensemble.awaitServing(1, 2, 3);
             Set<String> series = new TreeSet<>();
-            HttpCalls.get(ensemble.member(leader).adminPort(), "/metrics")
+            HttpCalls.get(ensemble.server(leader).adminPort(), "/metrics")
                     .body()
                     .lines()
                     .filter(line -> !line.startsWith("#"))

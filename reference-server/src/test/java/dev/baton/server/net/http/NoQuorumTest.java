@@ -3,9 +3,12 @@ package dev.baton.server.net.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.stream.LongStream;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.baton.server.AdminOptions;
-import dev.baton.server.InProcessEnsemble;
+import dev.baton.server.ChangingEnsemble;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -18,14 +21,13 @@ class NoQuorumTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @Test
-    void aMemberWithoutAQuorumAnswersAndSaysWhyItIsNotReady() throws IOException {
-        try (InProcessEnsemble ensemble = InProcessEnsemble.start(
-                3, 0, options -> options.with(AdminOptions.ENABLED, true).with(AdminOptions.PORT, 0))) {
-            long leader = ensemble.awaitServing(LIMIT);
-            int port = ensemble.member(leader).adminPort();
+    void aMemberWithoutAQuorumAnswersAndSaysWhyItIsNotReady(@TempDir Path dir) throws IOException {
+        try (ChangingEnsemble ensemble = ChangingEnsemble.withHttp(dir, options -> options)) {
+            long leader = ensemble.awaitServing(1, 2, 3);
+            int port = ensemble.server(leader).adminPort();
             assertThat(HttpCalls.get(port, "/health/ready").status()).isEqualTo(200);
 
-            ensemble.ids().stream().filter(id -> id != leader).forEach(ensemble::kill);
+            LongStream.of(1, 2, 3).filter(id -> id != leader).forEach(id -> ensemble.server(id).kill());
 
             await().atMost(LIMIT)
                     .until(() -> HttpCalls.get(port, "/health/ready").status() == 503);

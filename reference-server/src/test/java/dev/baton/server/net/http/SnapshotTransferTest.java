@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.data.Acl;
 import dev.baton.server.AdminOptions;
 import dev.baton.server.BatonServer;
-import dev.baton.server.InProcessEnsemble;
+import dev.baton.server.ChangingEnsemble;
 import dev.baton.server.RawClient;
 import dev.baton.server.ServerOptions;
 import dev.baton.server.TestServers;
@@ -175,13 +175,12 @@ class SnapshotTransferTest {
     @Test
     void aMemberOfAnEnsembleKeepsItsData() throws IOException, InterruptedException {
         byte[] snapshot = get(server, "snapshot").body();
-        try (InProcessEnsemble ensemble = InProcessEnsemble.start(
-                3, 0, options -> options.with(AdminOptions.ENABLED, true).with(AdminOptions.PORT, 0))) {
-            long leader = ensemble.awaitServing(Duration.ofSeconds(60));
-            HttpResponse<String> answer = restore(ensemble.member(leader), snapshot);
+        try (ChangingEnsemble ensemble = ChangingEnsemble.withHttp(dir, options -> options)) {
+            long leader = ensemble.awaitServing(1, 2, 3);
+            HttpResponse<String> answer = restore(ensemble.server(leader), snapshot);
             assertThat(answer.statusCode()).isEqualTo(503);
             assertThat(answer.body()).contains("Only a standalone server restores a snapshot");
-            assertThat(get(ensemble.member(leader), "snapshot").statusCode()).isEqualTo(200);
+            assertThat(get(ensemble.server(leader), "snapshot").statusCode()).isEqualTo(200);
         }
     }
 }

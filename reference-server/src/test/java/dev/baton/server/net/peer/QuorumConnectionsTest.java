@@ -293,20 +293,4 @@ class QuorumConnectionsTest extends PeerSuite {
                 .isEqualTo(1);
         assertThat(pair.learner.storage.transfers.get(0).aborted).isTrue();
     }
-
-    // Faults for tests
-
-    @Test
-    void whatIsCutInOneDirectionIsLostUntilItHeals() throws IOException {
-        Pair pair = pair();
-        pair.leader.run(() -> pair.leader.transport.cut(1, true, false));
-        pair.leader.send(1, new PeerMessage.Ping(1));
-        pair.learner.send(3, new PeerMessage.Ack(2));
-
-        pair.leader.awaitTold(new ServerInput.FromPeer(1, new PeerMessage.Ack(2)));
-        assertThat(pair.learner.told).containsExactly(up(3, PeerConnectionType.QUORUM));
-        pair.leader.run(pair.leader.transport::heal);
-        pair.learner.awaitTold(down(3, PeerConnectionType.QUORUM));
-        pair.leader.awaitTold(down(1, PeerConnectionType.QUORUM));
-    }
 }

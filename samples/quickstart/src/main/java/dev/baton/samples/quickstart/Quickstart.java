@@ -1,7 +1,7 @@
 package dev.baton.samples.quickstart;
 
 import dev.baton.recipes.LockHandle;
-import dev.baton.server.InProcessEnsemble;
+import dev.baton.testing.InProcessEnsemble;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.baton.samples.stalepong;
 
-import dev.baton.server.InProcessEnsemble;
+import dev.baton.testing.InProcessEnsemble;
 import dev.baton.server.OptionTable;
 import java.io.PrintStream;
 import java.time.Duration;

@@ -1,26 +1,26 @@
-package dev.baton.server.file;
+package dev.baton.testing;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
 
-/** Simulates a disk of one server that is full or hangs, for tests. Reads continue. Thread-safe. */
-public final class DiskFaults implements CheckedChannel.Disk {
+/** Simulates a disk of one server that is full or hangs. Reads continue. Thread-safe. */
+final class DiskFaults {
     private boolean full;
     private boolean hangs;
     private boolean serverRuns;
 
     /** Lets each further write fail. */
-    public synchronized void fill() {
+    synchronized void fill() {
         full = true;
     }
 
     /** Blocks each further write and sync. */
-    public synchronized void hang() {
+    synchronized void hang() {
         hangs = true;
     }
 
     /** Ends both faults. Blocked writes continue. */
-    public synchronized void heal() {
+    synchronized void heal() {
         full = false;
         hangs = false;
         notifyAll();
@@ -32,7 +32,7 @@ public final class DiskFaults implements CheckedChannel.Disk {
      *
      * @throws IllegalStateException if a server starts on a hanging disk, because it would block the test
      */
-    public synchronized void serverRuns(boolean runs) {
+    synchronized void serverRuns(boolean runs) {
         if (runs && hangs) {
             throw new IllegalStateException("The disk hangs. Heal it before the server starts.");
         }
@@ -40,17 +40,14 @@ public final class DiskFaults implements CheckedChannel.Disk {
         notifyAll();
     }
 
-    @Override
-    public synchronized int beforeWrite(int byteCount) throws IOException {
+    synchronized void beforeWrite() throws IOException {
         beforeSync();
         if (full) {
             throw new IOException("No space left on device");
         }
-        return byteCount;
     }
 
-    @Override
-    public synchronized void beforeSync() throws IOException {
+    synchronized void beforeSync() throws IOException {
         while (hangs) {
             if (!serverRuns) {
                 throw new IOException("The disk hangs. Heal it before the server starts.");

@@ -1,5 +1,13 @@
-package dev.baton.server;
+package dev.baton.testing;
 
+import dev.baton.server.BatonServer;
+import dev.baton.server.MemberConfig;
+import dev.baton.server.Members;
+import dev.baton.server.OptionTable;
+import dev.baton.server.PortReservation;
+import dev.baton.server.ServerOptions;
+import dev.baton.server.ServerStatus;
+import java.util.HashMap;
 import com.google.errorprone.annotations.CheckReturnValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -118,18 +126,17 @@ public final class InProcessEnsemble implements AutoCloseable {
             MemberConfig.Role role = id <= voters ? MemberConfig.Role.PARTICIPANT : MemberConfig.Role.OBSERVER;
             members.add(MemberConfig.of(id, HOST, own[0], own[1]).withRole(role).withClientAddress(HOST, own[2]));
         }
-        Path dir;
-        try {
-            dir = Files.createTempDirectory("baton-ensemble-");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e.getMessage(), e);
-        }
+        Path dir = TemporaryDirectory.create("baton-ensemble-");
         InProcessEnsemble ensemble = new InProcessEnsemble(dir, ports);
+        Map<Integer, ServerFaults> faultsByPort = new HashMap<>();
         Members all = Members.of(members);
         String secret = UUID.randomUUID().toString();
         for (MemberConfig member : members) {
             ServerOptions common = settings.apply(defaults(secret));
-            ensemble.faults.put(member.id(), new ServerFaults());
+            ServerFaults faults = new ServerFaults(member.id(), faultsByPort);
+            faultsByPort.put(member.quorumPort(), faults);
+            faultsByPort.put(member.electionPort(), faults);
+            ensemble.faults.put(member.id(), faults);
             ensemble.options.put(
                     member.id(),
                     common.withDataDir(dir.resolve(Long.toString(member.id())))
@@ -193,7 +200,7 @@ public final class InProcessEnsemble implements AutoCloseable {
      * Returns the object that causes the faults of a member. Faults of the network and of the disk also apply after a
      * restart.
      */
-    public ServerFaults faults(long id) {
+    ServerFaults faults(long id) {
         options(id);
         return Objects.requireNonNull(faults.get(id));
     }
@@ -250,7 +257,7 @@ public final class InProcessEnsemble implements AutoCloseable {
         int votes = 0;
         for (Map.Entry<Long, ServerStatus> entry : states.entrySet()) {
             long id = entry.getKey();
-            if (!faults(id).isCutFrom(leader) && !faults(leader).isCutFrom(id)) {
+            if (faults(id).isConnectedWith(faults(leader))) {
                 if (!entry.getValue().isServing() || entry.getValue().leader() != leader) {
                     return false;
                 }
@@ -313,7 +320,7 @@ public final class InProcessEnsemble implements AutoCloseable {
      */
     public synchronized void restart(long id) {
         stop(id);
-        running.put(id, BatonServer.start(options(id), faults(id)));
+        running.put(id, faults(id).start(options(id)));
     }
 
     /**
@@ -385,15 +392,8 @@ public final class InProcessEnsemble implements AutoCloseable {
     }
 
     private static void delete(Path tree) {
-        if (!Files.exists(tree)) {
-            return;
-        }
-        try (Stream<Path> paths = Files.walk(tree)) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(path);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e.getMessage(), e);
+        if (Files.exists(tree)) {
+            TemporaryDirectory.delete(tree);
         }
     }
 }

@@ -1,9 +1,17 @@
-package dev.baton.server;
+package dev.baton.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.error.OutcomeUnknownException;
+import dev.baton.server.OptionTable;
+import dev.baton.server.ServerOptions;
+import dev.baton.server.ServerStatus;
+import java.net.Socket;
 import dev.baton.data.Acl;
 import dev.baton.data.ErrorCode;
 import dev.baton.server.ServerStatus.Role;
@@ -41,34 +49,31 @@ class InProcessEnsembleTest {
         ensemble.close();
     }
 
-    private RawClient connect(long id) {
-        return RawClient.awaitSession(ensemble.member(id).clientPort());
+    private BatonClient connect(long id) throws InterruptedException {
+        return BatonClient.connect(ClientOptions.of(ensemble.connectString(id)).withOperationTimeout(LIMIT));
     }
 
     /** Tries again if the connection breaks, since the members can elect another leader at any time. */
     private static <T> T unlessTheConnectionBreaks(Callable<T> call) {
         return await().atMost(LIMIT)
                 .pollDelay(Duration.ZERO)
-                .ignoreExceptionsInstanceOf(IOException.class)
+                .ignoreException(OutcomeUnknownException.class)
                 .until(call, result -> true);
     }
 
     private void create(long through, String path) {
-        int error = unlessTheConnectionBreaks(() -> {
-            try (RawClient client = connect(through)) {
-                return client.call(new Create.Request(path, new byte[10], Acl.OPEN, 0))
-                        .header()
-                        .err();
+        unlessTheConnectionBreaks(() -> {
+            try (BatonClient client = connect(through)) {
+                return client.create(path, new byte[10], CreateOptions.DEFAULT.withOverwrite());
             }
         });
-        assertThat(error).as(path).isIn(ErrorCode.OK.code(), ErrorCode.NODE_EXISTS.code());
     }
 
     private boolean exists(long through, String path) {
         return unlessTheConnectionBreaks(() -> {
-            try (RawClient client = connect(through)) {
-                assertThat(client.call(new Sync.Request(path)).header().err()).isEqualTo(ErrorCode.OK.code());
-                return client.call(new Exists.Request(path, false)).header().err() == ErrorCode.OK.code();
+            try (BatonClient client = connect(through)) {
+                client.sync(path);
+                return client.exists(path).isPresent();
             }
         });
     }
@@ -251,9 +256,9 @@ class InProcessEnsembleTest {
     }
 
     private String word(long id, String word) throws IOException {
-        try (RawClient client = new RawClient(ensemble.member(id).clientPort())) {
-            client.send(word.getBytes(StandardCharsets.US_ASCII));
-            return new String(client.readToEnd(), StandardCharsets.US_ASCII);
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), ensemble.member(id).clientPort())) {
+            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
         }
     }
 

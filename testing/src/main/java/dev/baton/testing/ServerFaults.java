@@ -1,0 +1,241 @@
+package dev.baton.testing;
+
+import dev.baton.server.BatonServer;
+import dev.baton.server.ServerOptions;
+import dev.baton.server.internal.FaultHooks;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.ServerChannel;
+import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
+import java.net.SocketAddress;
+import java.nio.channels.FileChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Causes faults of one server in this process. Faults of the network and of the disk also apply after a restart, until
+ * {@link #heal()}. Thread-safe. The event loops of the servers never take the lock of this object.
+ */
+final class ServerFaults extends FaultHooks {
+    private final long id;
+    private final Map<Integer, ServerFaults> membersByPort;
+    private final DiskFaults disk = new DiskFaults();
+    private final Set<Long> notTo = ConcurrentHashMap.newKeySet();
+    private final Set<Long> notFrom = ConcurrentHashMap.newKeySet();
+    private final Set<FaultyLink> links = ConcurrentHashMap.newKeySet();
+    private final Set<Channel> clients = ConcurrentHashMap.newKeySet();
+    private final List<String> threadNames = new ArrayList<>();
+    private volatile long delayNanos;
+    private volatile boolean isolatedFromClients;
+
+    /** The event loop of the server, or null while it does not run. */
+    private @Nullable Executor eventLoop;
+
+    private @Nullable CountDownLatch paused;
+
+    /**
+     * @param id number of the server
+     * @param membersByPort the faults of all members by their election ports and quorum ports; empty for a standalone
+     *     server
+     */
+    ServerFaults(long id, Map<Integer, ServerFaults> membersByPort) {
+        this.id = id;
+        this.membersByPort = membersByPort;
+    }
+
+    /** Starts the server to which the faults apply. */
+    BatonServer start(ServerOptions options) {
+        return install(() -> BatonServer.start(options));
+    }
+
+    /**
+     * Blocks the event loop until {@link #resume()} or the end of the server, as a long pause of its process does.
+     * Connections stay open, but the server answers nothing. When this method returns, the event loop is blocked.
+     *
+     * @throws IllegalStateException if the server does not run
+     */
+    synchronized void pause() {
+        if (eventLoop == null) {
+            throw new IllegalStateException("the server does not run, so it cannot pause");
+        }
+        if (paused == null) {
+            CountDownLatch begin = new CountDownLatch(1);
+            CountDownLatch end = new CountDownLatch(1);
+            paused = end;
+            eventLoop.execute(() -> {
+                begin.countDown();
+                await(end);
+            });
+            await(begin);
+        }
+    }
+
+    private static void await(CountDownLatch latch) {
+        try {
+            latch.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Ends {@link #pause()}. */
+    synchronized void resume() {
+        if (paused != null) {
+            paused.countDown();
+            paused = null;
+        }
+    }
+
+    synchronized boolean isPaused() {
+        return paused != null;
+    }
+
+    /**
+     * Discards messages between this server and another member. Meanwhile no new connection between them succeeds.
+     *
+     * @param to whether messages to the member are lost
+     * @param from whether messages from the member are lost
+     */
+    void cut(long member, boolean to, boolean from) {
+        if (to) {
+            notTo.add(member);
+        }
+        if (from) {
+            notFrom.add(member);
+        }
+    }
+
+    /** Returns whether the messages of this server arrive at another member now. */
+    boolean reaches(ServerFaults other) {
+        return !notTo.contains(other.id) && !other.notFrom.contains(id);
+    }
+
+    /** Returns whether messages pass between this server and another member in both directions. */
+    boolean isConnectedWith(ServerFaults other) {
+        return reaches(other) && other.reaches(this);
+    }
+
+    /** Delays all messages between this server and the other members, in both directions. */
+    void delay(Duration delay) {
+        delayNanos = delay.toNanos();
+    }
+
+    long delayNanos() {
+        return delayNanos;
+    }
+
+    /** Closes all connections of clients, and each new one at once. A paused server closes them when it continues. */
+    synchronized void isolateFromClients() {
+        isolatedFromClients = true;
+        if (eventLoop != null) {
+            CompletableFuture<Void> closed =
+                    CompletableFuture.runAsync(() -> clients.forEach(Channel::close), eventLoop);
+            if (paused == null) {
+                closed.join();
+            }
+        }
+    }
+
+    DiskFaults disk() {
+        return disk;
+    }
+
+    /** Ends all faults, also {@link #pause()}. */
+    void heal() {
+        resume();
+        disk.heal();
+        notTo.clear();
+        notFrom.clear();
+        delayNanos = 0;
+        isolatedFromClients = false;
+        links.forEach(FaultyLink::closeIfHealed);
+    }
+
+    /**
+     * Returns the name of the server's main thread, one for each start. In a log with the servers of several members, it
+     * shows which of them has written a line.
+     */
+    synchronized List<String> threadNames() {
+        return List.copyOf(threadNames);
+    }
+
+    @Override
+    public FileChannel onFile(FileChannel file) {
+        return new FaultyFile(file, disk);
+    }
+
+    @Override
+    public void onChannel(Channel channel) {
+        channel.pipeline().addLast(channel instanceof ServerChannel ? new Accepting() : new Connecting());
+    }
+
+    @Override
+    public synchronized void onStart(Executor started) {
+        eventLoop = started;
+        threadNames.add(CompletableFuture.supplyAsync(() -> Thread.currentThread().getName(), started)
+                .join());
+        disk.serverRuns(true);
+    }
+
+    @Override
+    public synchronized void onEnd() {
+        resume();
+        disk.serverRuns(false);
+        eventLoop = null;
+    }
+
+    private @Nullable ServerFaults memberAt(SocketAddress address) {
+        return membersByPort.get(((InetSocketAddress) address).getPort());
+    }
+
+    /** Keeps the connections of clients that a port accepts, or closes them while the server is isolated. */
+    private final class Accepting extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            Channel accepted = (Channel) message;
+            if (memberAt(ctx.channel().localAddress()) == null) {
+                if (isolatedFromClients) {
+                    // The channel has no event loop yet, which close() needs.
+                    accepted.unsafe().closeForcibly();
+                    return;
+                }
+                clients.add(accepted);
+                accepted.closeFuture().addListener(closed -> clients.remove(accepted));
+            }
+            ctx.fireChannelRead(accepted);
+        }
+    }
+
+    /** Finds the member that this server calls by the port, and adds a {@link FaultyLink} to the connection. */
+    private final class Connecting extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void connect(ChannelHandlerContext ctx, SocketAddress remote, SocketAddress local, ChannelPromise made) {
+            ServerFaults called = memberAt(remote);
+            if (called != null) {
+                if (!isConnectedWith(called)) {
+                    made.setFailure(new NoRouteToHostException("No route to host"));
+                    return;
+                }
+                FaultyLink link = new FaultyLink(ctx.channel(), ServerFaults.this, called);
+                ctx.pipeline().addAfter(ctx.name(), null, link);
+                for (ServerFaults end : List.of(ServerFaults.this, called)) {
+                    end.links.add(link);
+                    ctx.channel().closeFuture().addListener(closed -> end.links.remove(link));
+                }
+            }
+            ctx.connect(remote, local, made);
+        }
+    }
+}
