@@ -1,7 +1,5 @@
 package dev.baton.server;
 
-import dev.baton.server.internal.FaultHooks;
-import java.nio.channels.FileChannel;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.server.auth.AuthPolicy;
 import dev.baton.server.driver.AuditLog;
@@ -9,6 +7,7 @@ import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.driver.StorageCompletions;
 import dev.baton.server.file.FileStorage;
 import dev.baton.server.file.FileStorageOptions;
+import dev.baton.server.internal.FaultHooks;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.admin.AdminCommands;
@@ -29,6 +28,7 @@ import dev.baton.server.storage.RecoveredState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.FileChannel;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

@@ -52,7 +52,8 @@ public final class ChangingEnsemble implements AutoCloseable {
             ensemble.start(
                     id,
                     ensemble.list(1, 2, 3),
-                    options -> settings.apply(options.with(AdminOptions.ENABLED, true).with(AdminOptions.PORT, 0)));
+                    options -> settings.apply(
+                            options.with(AdminOptions.ENABLED, true).with(AdminOptions.PORT, 0)));
         }
         return ensemble;
     }

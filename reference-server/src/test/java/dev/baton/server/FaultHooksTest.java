@@ -2,14 +2,14 @@ package dev.baton.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.server.internal.FaultHooks;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import dev.baton.data.Acl;
+import dev.baton.server.internal.FaultHooks;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Exists;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;

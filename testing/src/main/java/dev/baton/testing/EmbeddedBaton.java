@@ -1,6 +1,5 @@
 package dev.baton.testing;
 
-import java.util.Map;
 import dev.baton.server.BatonServer;
 import dev.baton.server.OptionTable;
 import dev.baton.server.ServerOptions;
@@ -8,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**

@@ -1,5 +1,6 @@
 package dev.baton.testing;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.server.BatonServer;
 import dev.baton.server.MemberConfig;
 import dev.baton.server.Members;
@@ -7,15 +8,12 @@ import dev.baton.server.OptionTable;
 import dev.baton.server.PortReservation;
 import dev.baton.server.ServerOptions;
 import dev.baton.server.ServerStatus;
-import java.util.HashMap;
-import com.google.errorprone.annotations.CheckReturnValue;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,7 +27,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /**
  * An ensemble of production servers in this process, for tests and demonstrations. Each member has a separate event

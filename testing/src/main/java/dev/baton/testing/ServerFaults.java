@@ -184,8 +184,9 @@ final class ServerFaults extends FaultHooks {
     @Override
     public synchronized void onStart(Executor started) {
         eventLoop = started;
-        threadNames.add(CompletableFuture.supplyAsync(() -> Thread.currentThread().getName(), started)
-                .join());
+        threadNames.add(
+                CompletableFuture.supplyAsync(() -> Thread.currentThread().getName(), started)
+                        .join());
         disk.serverRuns(true);
     }
 

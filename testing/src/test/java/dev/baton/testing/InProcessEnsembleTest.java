@@ -11,17 +11,12 @@ import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.server.OptionTable;
 import dev.baton.server.ServerOptions;
 import dev.baton.server.ServerStatus;
-import java.net.Socket;
-import dev.baton.data.Acl;
-import dev.baton.data.ErrorCode;
 import dev.baton.server.ServerStatus.Role;
-import dev.baton.wire.op.Create;
-import dev.baton.wire.op.Exists;
-import dev.baton.wire.op.Sync;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -256,7 +251,8 @@ class InProcessEnsembleTest {
     }
 
     private String word(long id, String word) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), ensemble.member(id).clientPort())) {
+        try (Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), ensemble.member(id).clientPort())) {
             socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
         }

@@ -217,7 +217,12 @@ final class Rules {
         return arrow(
                 packages,
                 packages.testing(),
-                concat(packages.api(), packages.clientForRecipes(), packages.serverHooks(), packages.vocabulary(), packages.testing()));
+                concat(
+                        packages.api(),
+                        packages.clientForRecipes(),
+                        packages.serverHooks(),
+                        packages.vocabulary(),
+                        packages.testing()));
     }
 
     /** Rule 5: signatures of the API mention only types of the API. */

@@ -1,10 +1,10 @@
 package dev.baton.conformance.harness;
 
-import dev.baton.testing.InProcessEnsemble;
 import dev.baton.server.OptionTable;
 import dev.baton.server.file.SessionSecret;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.simulation.hosted.TestHost;
+import dev.baton.testing.InProcessEnsemble;
 import dev.baton.testing.SessionExpiry;
 import java.io.IOException;
 import java.io.UncheckedIOException;

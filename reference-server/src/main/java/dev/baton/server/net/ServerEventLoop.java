@@ -1,8 +1,8 @@
 package dev.baton.server.net;
 
 import dev.baton.server.internal.FaultHooks;
-import io.netty.channel.Channel;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.DefaultSelectStrategyFactory;

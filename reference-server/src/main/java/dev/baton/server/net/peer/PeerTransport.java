@@ -103,8 +103,7 @@ public final class PeerTransport implements PeerConnections {
         tls = tlsSettings == null ? null : new PeerTls(eventLoop, tlsSettings, settings.handshakeMillis(), refusals);
         sasl = new PeerSasl(eventLoop, settings.security().sasl());
         Dialer dialer = new Dialer(eventLoop, names, tls);
-        election = new ElectionConnectionManager(
-                eventLoop, settings, dialer, tls, sasl, refusals, this::heard, node);
+        election = new ElectionConnectionManager(eventLoop, settings, dialer, tls, sasl, refusals, this::heard, node);
         quorum = new QuorumConnectionManager(
                 eventLoop,
                 settings,

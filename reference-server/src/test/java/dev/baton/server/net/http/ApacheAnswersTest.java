@@ -2,15 +2,12 @@ package dev.baton.server.net.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.baton.data.Acl;
-import dev.baton.server.AdminOptions;
 import dev.baton.server.BatonServer;
-import dev.baton.server.GeneratedPart;
 import dev.baton.server.ChangingEnsemble;
+import dev.baton.server.GeneratedPart;
 import dev.baton.server.OptionTable;
 import dev.baton.server.RawClient;
 import dev.baton.wire.op.Create;
@@ -18,7 +15,7 @@ import dev.baton.wire.op.Exists;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +29,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 

@@ -3,17 +3,16 @@ package dev.baton.server.net.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.stream.LongStream;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.baton.server.AdminOptions;
 import dev.baton.server.ChangingEnsemble;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Operators need answers most while the ensemble has no quorum. */
 @Timeout(180)
@@ -27,7 +26,9 @@ class NoQuorumTest {
             int port = ensemble.server(leader).adminPort();
             assertThat(HttpCalls.get(port, "/health/ready").status()).isEqualTo(200);
 
-            LongStream.of(1, 2, 3).filter(id -> id != leader).forEach(id -> ensemble.server(id).kill());
+            LongStream.of(1, 2, 3)
+                    .filter(id -> id != leader)
+                    .forEach(id -> ensemble.server(id).kill());
 
             await().atMost(LIMIT)
                     .until(() -> HttpCalls.get(port, "/health/ready").status() == 503);

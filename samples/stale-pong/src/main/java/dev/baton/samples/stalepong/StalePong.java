@@ -1,7 +1,7 @@
 package dev.baton.samples.stalepong;
 
-import dev.baton.testing.InProcessEnsemble;
 import dev.baton.server.OptionTable;
+import dev.baton.testing.InProcessEnsemble;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
