@@ -1,6 +1,5 @@
 package dev.baton.recipes.discovery;
 
-import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.BatonException;
@@ -10,6 +9,7 @@ import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.MaintainedNode;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

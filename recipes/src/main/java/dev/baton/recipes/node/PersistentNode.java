@@ -1,6 +1,5 @@
 package dev.baton.recipes.node;
 
-import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
@@ -13,6 +12,7 @@ import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.MaintainedNode;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.node.SerialExecutor;
+import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,41 +1,41 @@
 package dev.baton.recipes.internal.node;
 
-import dev.baton.data.CreateMode;
-import dev.baton.data.AddWatchMode;
-import dev.baton.client.error.NoNodeException;
+import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.CreateResult;
+import dev.baton.client.DeleteOptions;
 import dev.baton.client.Transaction;
 import dev.baton.client.WriteOptions;
-import dev.baton.client.DeleteOptions;
-import dev.baton.client.CreateResult;
-import dev.baton.client.CreateOptions;
-import dev.baton.client.event.ListenerRegistration;
-import dev.baton.client.internal.SafeLogger;
-import org.slf4j.Logger;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
-import dev.baton.recipes.internal.statemachine.NodeSnapshot;
-import dev.baton.recipes.internal.statemachine.NodeFailure;
-import dev.baton.recipes.internal.statemachine.NodeEvents;
-import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
-import dev.baton.recipes.internal.statemachine.NodeCommands;
-import dev.baton.client.BatonClient;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
+import dev.baton.client.error.NoNodeException;
+import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.internal.SafeLogger;
+import dev.baton.data.AddWatchMode;
+import dev.baton.data.CreateMode;
 import dev.baton.recipes.internal.statemachine.EphemeralNodeMachine;
+import dev.baton.recipes.internal.statemachine.NodeCommands;
+import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
+import dev.baton.recipes.internal.statemachine.NodeEvents;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
+import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.internal.statemachine.TtlNodeMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Keeps a znode and its data across sessions: an ephemeral one by an {@link EphemeralNodeMachine}, one with a time to
@@ -98,7 +98,11 @@ public final class MaintainedNode {
     }
 
     private MaintainedNode(
-            BatonClient client, String path, byte[] data, Listener listener, Function<NodeCommands, NodeEvents> machine) {
+            BatonClient client,
+            String path,
+            byte[] data,
+            Listener listener,
+            Function<NodeCommands, NodeEvents> machine) {
         this.client = ClientHooks.onEventLoop(client);
         this.path = path;
         this.desired = data;
@@ -111,7 +115,8 @@ public final class MaintainedNode {
      *
      * @param takesOver as in {@link EphemeralNodeMachine}
      */
-    public static MaintainedNode start(BatonClient client, String path, byte[] data, boolean takesOver, Listener listener) {
+    public static MaintainedNode start(
+            BatonClient client, String path, byte[] data, boolean takesOver, Listener listener) {
         return start(client, path, data, listener, out -> new EphemeralNodeMachine(out, path, data, takesOver, false));
     }
 
@@ -132,14 +137,20 @@ public final class MaintainedNode {
      *
      * @param ttl that time
      */
-    public static MaintainedNode startWithTtl(BatonClient client, String path, byte[] data, Duration ttl, Listener listener) {
-        MaintainedNode node = start(client, path, data, listener, out -> new TtlNodeMachine(out, path, data, ttl.toMillis()));
+    public static MaintainedNode startWithTtl(
+            BatonClient client, String path, byte[] data, Duration ttl, Listener listener) {
+        MaintainedNode node =
+                start(client, path, data, listener, out -> new TtlNodeMachine(out, path, data, ttl.toMillis()));
         node.tell(machine -> node.refreshAfter(ttl.dividedBy(REFRESHES_WITHIN_TTL)));
         return node;
     }
 
     private static MaintainedNode start(
-            BatonClient client, String path, byte[] data, Listener listener, Function<NodeCommands, NodeEvents> machine) {
+            BatonClient client,
+            String path,
+            byte[] data,
+            Listener listener,
+            Function<NodeCommands, NodeEvents> machine) {
         MaintainedNode node = new MaintainedNode(client, path, data, listener, machine);
         node.tell(events -> {
             node.states = ClientHooks.addListener(node.client, change -> node.tell(RecipeUtils.eventOf(change)));
@@ -149,10 +160,12 @@ public final class MaintainedNode {
     }
 
     private void refreshAfter(Duration interval) {
-        refresh = RecipeTimer.after(interval, () -> tell(events -> {
-            refreshAfter(interval);
-            events.changed();
-        }));
+        refresh = RecipeTimer.after(
+                interval,
+                () -> tell(events -> {
+                    refreshAfter(interval);
+                    events.changed();
+                }));
     }
 
     /** Returns the path of the znode. The path of a sequential znode has no number before the first creation. */
@@ -337,7 +350,10 @@ public final class MaintainedNode {
 
         @Override
         public void list(int ticket, String target, boolean sync) {
-            onReply(ticket, NodeWatch.readChildrenAsync(client, target, sync), (events, node) -> events.seen(ticket, node));
+            onReply(
+                    ticket,
+                    NodeWatch.readChildrenAsync(client, target, sync),
+                    (events, node) -> events.seen(ticket, node));
         }
 
         @Override
@@ -355,14 +371,16 @@ public final class MaintainedNode {
 
         @Override
         public void createWithTtl(int ticket, String target, byte[] data, long ttlMillis, @Nullable String child) {
-            CreateOptions options = CreateOptions.of(CreateMode.PERSISTENT_WITH_TTL).withTtl(Duration.ofMillis(ttlMillis));
+            CreateOptions options =
+                    CreateOptions.of(CreateMode.PERSISTENT_WITH_TTL).withTtl(Duration.ofMillis(ttlMillis));
             Transaction alone = client.transaction().create(target, data, options);
             var created = (child == null ? alone : alone.create(child, NOTHING, options))
                     .commitAsync()
                     .thenApply(result -> result.created(0))
-                    .exceptionallyCompose(error -> child != null && RecipeUtils.unwrapped(error) instanceof NoNodeException
-                            ? createWithParents(target, data, child, options)
-                            : CompletableFuture.failedFuture(error));
+                    .exceptionallyCompose(
+                            error -> child != null && RecipeUtils.unwrapped(error) instanceof NoNodeException
+                                    ? createWithParents(target, data, child, options)
+                                    : CompletableFuture.failedFuture(error));
             onCreated(ticket, created);
         }
 
@@ -373,7 +391,8 @@ public final class MaintainedNode {
         private CompletableFuture<CreateResult> createWithParents(
                 String target, byte[] data, String child, CreateOptions options) {
             return client.createAsync(target, data, options.withParents())
-                    .thenCompose(made -> client.createAsync(child, NOTHING, options).thenApply(created -> made));
+                    .thenCompose(
+                            made -> client.createAsync(child, NOTHING, options).thenApply(created -> made));
         }
 
         @Override

@@ -1,8 +1,7 @@
 package dev.baton.recipes.internal.node;
 
-import java.util.List;
-import dev.baton.client.NodeData;
 import dev.baton.client.BatonClient;
+import dev.baton.client.NodeData;
 import dev.baton.client.ReadOptions;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
@@ -14,6 +13,7 @@ import dev.baton.recipes.internal.statemachine.NodeNotice;
 import dev.baton.recipes.internal.statemachine.NodeOutput;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -75,7 +75,10 @@ public final class NodeWatch {
     public static CompletableFuture<NodeSnapshot> readAsync(BatonClient client, String path, Duration timeout) {
         BatonClient onLoop = ClientHooks.onEventLoop(client);
         CompletableFuture<Void> synced = onLoop.syncAsync(path, timeout);
-        return snapshot(synced, onLoop.getDataAsync(path, ReadOptions.DEFAULT.withTimeout(timeout)).thenApply(NodeWatch::of));
+        return snapshot(
+                synced,
+                onLoop.getDataAsync(path, ReadOptions.DEFAULT.withTimeout(timeout))
+                        .thenApply(NodeWatch::of));
     }
 
     /** Reads the data of a znode, which need not exist; with {@code sync}, the result includes all earlier commits. */
@@ -87,7 +90,9 @@ public final class NodeWatch {
     /** Does the same for the children of a znode. */
     static CompletableFuture<NodeSnapshot> readChildrenAsync(BatonClient client, String path, boolean sync) {
         CompletableFuture<?> synced = RecipeUtils.syncIf(sync, client, path);
-        return snapshot(synced, client.getChildrenAsync(path).thenApply(list -> NodeSnapshot.of(list.stat(), null, list.names())));
+        return snapshot(
+                synced,
+                client.getChildrenAsync(path).thenApply(list -> NodeSnapshot.of(list.stat(), null, list.names())));
     }
 
     private static NodeSnapshot of(NodeData node) {
@@ -95,7 +100,8 @@ public final class NodeWatch {
     }
 
     /** Returns the result of a read, which counts only if the sync before it has succeeded. */
-    private static CompletableFuture<NodeSnapshot> snapshot(CompletableFuture<?> synced, CompletableFuture<NodeSnapshot> read) {
+    private static CompletableFuture<NodeSnapshot> snapshot(
+            CompletableFuture<?> synced, CompletableFuture<NodeSnapshot> read) {
         CompletableFuture<NodeSnapshot> result = new CompletableFuture<>();
         read.whenComplete((snapshot, error) -> synced.whenComplete((done, syncError) -> {
             if (syncError != null) {

@@ -1,7 +1,5 @@
 package dev.baton.recipes.internal.node;
 
-import dev.baton.client.event.ConnectionStateChange;
-import dev.baton.recipes.internal.statemachine.SessionEvents;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ConnectionDiagnostics;
 import dev.baton.client.CreateOptions;
@@ -18,12 +16,14 @@ import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
 import dev.baton.client.error.UnimplementedException;
 import dev.baton.client.event.ConnectionState;
+import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.event.Watcher;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.data.CreateMode;
 import dev.baton.data.WatcherType;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
+import dev.baton.recipes.internal.statemachine.SessionEvents;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.baton.recipes.internal.statemachine;
 
-import java.util.UUID;
-import dev.baton.wire.path.ZnodePath;
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
+import dev.baton.wire.path.ZnodePath;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**

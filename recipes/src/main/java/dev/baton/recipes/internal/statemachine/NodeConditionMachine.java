@@ -95,8 +95,7 @@ public final class NodeConditionMachine implements NodeMachine {
             case FAILED -> onFailed((NodeInput.Failed) input, out);
             case PAUSE_OVER -> onPauseOver(((NodeInput.PauseOver) input).ticket(), out);
             case STOP -> quit(Quit.STOPPED, out);
-            case DONE ->
-                throw new IllegalArgumentException("a condition does not expect this input: " + input);
+            case DONE -> throw new IllegalArgumentException("a condition does not expect this input: " + input);
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.baton.recipes.internal.statemachine;
 
-
 /** An input of a {@link NodeMachine}. Replies have the ticket of their command. Each command gets exactly one reply. */
 public sealed interface NodeInput {
     /** Returns the kind of this input. */

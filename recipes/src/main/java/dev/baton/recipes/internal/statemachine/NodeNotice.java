@@ -1,6 +1,5 @@
 package dev.baton.recipes.internal.statemachine;
 
-
 /** A report of a {@link NodeMachine} to its recipe. */
 public sealed interface NodeNotice {
     /** Returns the kind of this notice. */

@@ -1,6 +1,5 @@
 package dev.baton.recipes.internal.statemachine;
 
-
 /**
  * A command or a notice of a {@link NodeMachine}. Commands have a ticket, which the reply returns. The driver sends
  * commands in their order.

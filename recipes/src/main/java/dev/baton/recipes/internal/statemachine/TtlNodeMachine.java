@@ -1,7 +1,7 @@
 package dev.baton.recipes.internal.statemachine;
 
-import dev.baton.wire.path.ZnodePath;
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
+import dev.baton.wire.path.ZnodePath;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -3,8 +3,8 @@ package dev.baton.recipes.internal.statemachine;
 import static dev.baton.recipes.internal.statemachine.NodeWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.recipes.internal.statemachine.NodeWorld.Op;
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
+import dev.baton.recipes.internal.statemachine.NodeWorld.Op;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -199,10 +199,7 @@ class EphemeralNodeSimTest {
             world.settle();
             world.require(side.present && NodeWorld.holds(world.node, "a"), "not as it was, seed " + seed);
             world.require(
-                    side.reports.stream()
-                                    .filter(NodeWorld.DECLINED::equals)
-                                    .count()
-                            == 1,
+                    side.reports.stream().filter(NodeWorld.DECLINED::equals).count() == 1,
                     "not told once, seed " + seed);
             side.setData("b");
             world.settle();
@@ -238,11 +235,7 @@ class EphemeralNodeSimTest {
         side.breakConnection();
         side.lose();
         world.settle();
-        assertThat(side.reports)
-                .hasSize(3)
-                .startsWith(
-                        Absence.SUSPENDED,
-                        Absence.SESSION_LOST);
+        assertThat(side.reports).hasSize(3).startsWith(Absence.SUSPENDED, Absence.SESSION_LOST);
         side.reports.clear();
         side.breakConnection();
         world.settle();

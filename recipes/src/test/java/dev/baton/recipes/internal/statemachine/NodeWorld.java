@@ -1,12 +1,8 @@
 package dev.baton.recipes.internal.statemachine;
 
-import java.nio.charset.StandardCharsets;
-import java.util.function.BiConsumer;
-import java.util.function.BinaryOperator;
-import dev.baton.wire.path.ZnodePath;
-import java.util.function.Function;
-import java.util.function.Consumer;
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
+import dev.baton.wire.path.ZnodePath;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,6 +13,10 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -50,7 +50,14 @@ final class NodeWorld {
      * @param other the child that is created with a time to live, or null
      * @param done receives the path and the state of the znode
      */
-    record Request(Op op, String path, byte[] data, int version, String other, BiConsumer<String, NodeSnapshot> done, Consumer<NodeFailure> failed) {
+    record Request(
+            Op op,
+            String path,
+            byte[] data,
+            int version,
+            String other,
+            BiConsumer<String, NodeSnapshot> done,
+            Consumer<NodeFailure> failed) {
         boolean isRead() {
             return op == Op.WATCH || op == Op.READ || op == Op.SYNC_AND_READ || op == Op.LIST;
         }
@@ -413,13 +420,33 @@ final class NodeWorld {
                     notices.add(notify.notice());
                 } else if (output instanceof NodeOutput.Watch watch) {
                     watcher = () -> tell(new NodeInput.Changed());
-                    send(watch.ticket(), Op.WATCH, bytes(""), -1, (path, node) -> tell(new NodeInput.Watching(watch.ticket())));
+                    send(
+                            watch.ticket(),
+                            Op.WATCH,
+                            bytes(""),
+                            -1,
+                            (path, node) -> tell(new NodeInput.Watching(watch.ticket())));
                 } else if (output instanceof NodeOutput.Read read) {
-                    send(read.ticket(), Op.READ, bytes(""), -1, (path, node) -> tell(new NodeInput.Seen(read.ticket(), node)));
+                    send(
+                            read.ticket(),
+                            Op.READ,
+                            bytes(""),
+                            -1,
+                            (path, node) -> tell(new NodeInput.Seen(read.ticket(), node)));
                 } else if (output instanceof NodeOutput.Create create) {
-                    send(create.ticket(), Op.CREATE_PERSISTENT, create.data(), -1, (path, node) -> tell(new NodeInput.Done(create.ticket(), node)));
+                    send(
+                            create.ticket(),
+                            Op.CREATE_PERSISTENT,
+                            create.data(),
+                            -1,
+                            (path, node) -> tell(new NodeInput.Done(create.ticket(), node)));
                 } else if (output instanceof NodeOutput.Write write) {
-                    send(write.ticket(), Op.WRITE, write.data(), write.version(), (path, node) -> tell(new NodeInput.Done(write.ticket(), node)));
+                    send(
+                            write.ticket(),
+                            Op.WRITE,
+                            write.data(),
+                            write.version(),
+                            (path, node) -> tell(new NodeInput.Done(write.ticket(), node)));
                 } else {
                     finished = true;
                 }
@@ -427,7 +454,8 @@ final class NodeWorld {
         }
 
         private void send(int ticket, Op op, byte[] data, int version, BiConsumer<String, NodeSnapshot> done) {
-            send(new Request(op, PATH, data, version, null, done, failure -> tell(new NodeInput.Failed(ticket, failure))));
+            send(new Request(
+                    op, PATH, data, version, null, done, failure -> tell(new NodeInput.Failed(ticket, failure))));
         }
 
         /** Delivers an event, as a driver does: not after the end. */
@@ -506,7 +534,8 @@ final class NodeWorld {
                 named.accept(whole);
                 machine.done(ticket, node);
             };
-            send(new Request(Op.CREATE_SEQUENTIAL, prefix, data, -1, null, done, failure -> machine.failed(ticket, failure)));
+            send(new Request(
+                    Op.CREATE_SEQUENTIAL, prefix, data, -1, null, done, failure -> machine.failed(ticket, failure)));
         }
 
         @Override
@@ -547,7 +576,9 @@ final class NodeWorld {
         @Override
         public void present(NodeSnapshot snapshot) {
             report(snapshot);
-            require(snapshot.owner() == session || machine instanceof TtlNodeMachine, "present by another session's node");
+            require(
+                    snapshot.owner() == session || machine instanceof TtlNodeMachine,
+                    "present by another session's node");
             present = true;
         }
 

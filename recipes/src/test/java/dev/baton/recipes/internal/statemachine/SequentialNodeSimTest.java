@@ -3,8 +3,8 @@ package dev.baton.recipes.internal.statemachine;
 import static dev.baton.recipes.internal.statemachine.NodeWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.function.Function;
 import java.util.UUID;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /**

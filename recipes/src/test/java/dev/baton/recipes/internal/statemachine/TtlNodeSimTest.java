@@ -3,8 +3,8 @@ package dev.baton.recipes.internal.statemachine;
 import static dev.baton.recipes.internal.statemachine.NodeWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.recipes.internal.statemachine.NodeWorld.Op;
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
+import dev.baton.recipes.internal.statemachine.NodeWorld.Op;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -162,8 +162,7 @@ class TtlNodeSimTest {
             world.settle();
             world.require(
                     side.reports.stream()
-                            .anyMatch(report -> report instanceof NodeSnapshot there
-                                    && NodeWorld.holds(there, "b")),
+                            .anyMatch(report -> report instanceof NodeSnapshot there && NodeWorld.holds(there, "b")),
                     "never told, seed " + seed);
         }
     }
