@@ -63,8 +63,7 @@
  * </table>
  *
  * <p>In the module {@code conformance}, {@code ProcessFaultsIT}, {@code LeaderKillsIT} and {@code SessionFailoverIT}
- * test these faults with real processes. {@code ZabSimTest} and the module {@code simulation} test them in thousands of
- * schedules.
+ * test these faults with real processes. The module {@code simulation} tests them in thousands of schedules.
  *
  * <p>The packages below do not depend on this one, except {@code wire}:
  *

@@ -18,8 +18,10 @@ import dev.baton.simulation.disk.SimDisk;
 import dev.baton.wire.io.WireReader;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
@@ -52,6 +54,12 @@ public final class HistoryChecker {
     private SessionListener sessions = (id, expired, zxid) -> {};
     private final List<LongConsumer> watchers = new ArrayList<>();
     private long newestEpoch;
+    private boolean stopped;
+
+    /** The sessions that a transaction has ended. */
+    private final Set<Long> ended = new HashSet<>();
+
+    private boolean localSessions;
 
     /** @param disks returns the disk of a voter for its number */
     public HistoryChecker(SimContext context, QuorumVerifier quorum, LongFunction<SimDisk> disks) {
@@ -67,6 +75,16 @@ public final class HistoryChecker {
         this.context = context;
         this.listInForce = new ListInForce(quorum, disks);
         digests.put(0L, tree.digest());
+    }
+
+    /** Accepts writes of sessions that the history has never had, because only their member knows them. */
+    public void allowLocalSessions() {
+        localSessions = true;
+    }
+
+    /** Ends all checks. ZAB promises no common history if the leader or a quorum is hostile. */
+    public void stop() {
+        stopped = true;
     }
 
     public void listen(SessionListener listener) {
@@ -122,6 +140,9 @@ public final class HistoryChecker {
      * that took part in it.
      */
     public void onRecovered(int member, SimDisk disk) {
+        if (stopped) {
+            return;
+        }
         ViolationError.unless(
                 disk.isReplaced() || !quorum().isVoter(member) || listInForce.hasWhatOthersHeard(member),
                 "I4",
@@ -159,6 +180,9 @@ public final class HistoryChecker {
      * is a prefix of the committed one.
      */
     public void onEstablished(int member, long epoch, SimDisk disk) {
+        if (stopped) {
+            return;
+        }
         context.reached(CoveragePoint.LEADER_ESTABLISHED);
         ViolationError.unless(
                 disk.durableCurrentEpoch() >= epoch, "I4", "member %s leads epoch %s, not durably", member, epoch);
@@ -189,7 +213,7 @@ public final class HistoryChecker {
      */
     public void onCommitted(int member, boolean leads, long committed, SimDisk disk) {
         long before = committedOf.getOrDefault(member, 0L);
-        if (committed == before || committed <= 0) {
+        if (stopped || committed == before || committed <= 0) {
             return;
         }
         ViolationError.unless(committed > before, "I7", "member %s has decided %x after %x", member, committed, before);
@@ -251,7 +275,7 @@ public final class HistoryChecker {
         boolean effective = header.type() != TxnType.ERROR && !(txn.txn() instanceof MultiTxn multi && multi.failed());
         if (effective && header.clientId() != 0 && header.type() != TxnType.CREATE_SESSION) {
             ViolationError.unless(
-                    tree.sessions().contains(header.clientId()),
+                    tree.sessions().contains(header.clientId()) || localSessions && !ended.contains(header.clientId()),
                     "G8",
                     "%s of session %x is decided, which has ended",
                     header,
@@ -269,6 +293,7 @@ public final class HistoryChecker {
         context.trace(0, decided.lastChain());
         if (header.type() == TxnType.CLOSE_SESSION) {
             long id = header.clientId();
+            ended.add(id);
             ViolationError.unless(tree.ephemeralsOf(id).isEmpty(), "I9", "ephemerals of session %x outlive it", id);
             sessions.closed(id, header.cxid() == 0, entry.zxid());
         } else if (header.type() == TxnType.MULTI) {
@@ -280,6 +305,9 @@ public final class HistoryChecker {
      * Checks I5, I8 and I13: at each zxid, a serving member shows the state that results from the history up to there.
      */
     public void onServing(int member, ZxidDigest shown) {
+        if (stopped) {
+            return;
+        }
         Long known = digests.get(shown.zxid());
         if (known == null) {
             throw new ViolationError(

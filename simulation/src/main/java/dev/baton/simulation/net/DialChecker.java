@@ -27,7 +27,7 @@ final class DialChecker {
     }
 
     void add(Host from, Host to, int port) {
-        if (port == Network.CLIENT_PORT) {
+        if (port == Network.CLIENT_PORT || from.isHostile()) {
             return;
         }
         Attempts made = attempts.computeIfAbsent(Network.pair(from, to), key -> new Attempts());

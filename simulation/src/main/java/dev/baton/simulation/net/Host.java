@@ -7,6 +7,11 @@ public interface Host {
 
     boolean isUp();
 
+    /** Returns whether an attacker runs this process. The simulator checks nothing of what it does. */
+    default boolean isHostile() {
+        return false;
+    }
+
     /**
      * Returns a number that grows whenever the process dies. It identifies actions that were meant for an earlier
      * process.

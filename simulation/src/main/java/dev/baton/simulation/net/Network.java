@@ -150,7 +150,8 @@ public final class Network {
         between(a, b).forEach(Connection::vanish);
     }
 
-    private List<Connection> between(Host a, Host b) {
+    /** Returns the open connections between two hosts, the oldest first. */
+    public List<Connection> between(Host a, Host b) {
         return connections.stream()
                 .filter(Connection::isOpen)
                 .filter(connection -> connection.dialler() == a && connection.listener() == b

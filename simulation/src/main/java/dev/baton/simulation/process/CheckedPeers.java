@@ -97,7 +97,9 @@ final class CheckedPeers implements PeerConnections {
                 long zxid = ((PeerMessage.Ack) message).zxid();
                 if (Zxid.isStart(zxid)) {
                     holds(disk.durableCurrentEpoch() >= Zxid.epoch(zxid), "I4", "its epoch", message);
-                    holds(disk.durableZxid() >= disk.ordered().lastZxid(), "I4", "its history", message);
+                    // A hostile leader does not wait for this ACK, so the log may have entries after the history.
+                    boolean durable = disk.durableZxid() >= disk.ordered().lastZxid();
+                    holds(durable || server.hasHostilePeer(), "I4", "its history", message);
                 } else {
                     long chain = disk.ordered().chainAt(zxid);
                     holds(chain == ChainedLog.UNKNOWN || disk.hasDurably(zxid, chain), "I6", "its entry", message);

@@ -83,7 +83,7 @@ final class ServerProcess {
                 driver::input,
                 change -> {},
                 new PeerTransport.Blocking(
-                        worker, worker, name -> SimSockets.ip(Integer.parseInt(name.substring(HOST.length())), name)));
+                        worker, worker, SimSockets::resolve));
     }
 
     private static PeerSettings settings(ZabConfig config, boolean unlistedAllowed) {

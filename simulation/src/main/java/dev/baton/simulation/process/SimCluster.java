@@ -5,6 +5,7 @@ import dev.baton.simulation.check.HistoryChecker;
 import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.net.Host;
 import dev.baton.simulation.net.Network;
+import org.jspecify.annotations.Nullable;
 
 /** The environment of a member. */
 public interface SimCluster {
@@ -16,6 +17,16 @@ public interface SimCluster {
 
     /** Returns the member with this number, from 1. */
     SimServer member(long id);
+
+    /** Returns the host that members reach at this address, or null if there is none. */
+    default @Nullable Host hostAt(int address) {
+        return member(address);
+    }
+
+    /** Returns whether an attacker controls a member. Only then may members report errors of others. */
+    default boolean hasHostileMember() {
+        return false;
+    }
 
     /** Returns whether members accept connections of members that they do not list. */
     default boolean admitsUnlisted() {

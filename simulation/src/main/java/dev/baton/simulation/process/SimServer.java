@@ -15,7 +15,6 @@ import dev.baton.server.zab.ZabOutput;
 import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.log.LogEntry;
-import dev.baton.server.zab.log.Zxid;
 import dev.baton.simulation.check.HistoryChecker;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SimContext;
@@ -76,6 +75,7 @@ public final class SimServer implements SocketOwner, DiskOwner {
     private long shownZxid;
     private ServerView.Mode mode = ServerView.Mode.NOT_SERVING;
     private int actionsUntilCrash = -1;
+    private ServerEvents listener = new ServerEvents() {};
     private Runnable afterHalt = () -> {};
     private Consumer<StorageOp.SetEpochs> epochs = ordered -> {};
     private @Nullable String halted;
@@ -249,6 +249,11 @@ public final class SimServer implements SocketOwner, DiskOwner {
         epochs = listener;
     }
 
+    /** Sets a listener for the events that the member reports to operators. */
+    public void listen(ServerEvents next) {
+        listener = next;
+    }
+
     /** Sets the action that runs after the member has halted. */
     public void onHalt(Runnable action) {
         afterHalt = action;
@@ -372,6 +377,7 @@ public final class SimServer implements SocketOwner, DiskOwner {
         ledBefore = leads();
         ServerProcess now = running();
         now.out.events().forEach(event -> event.accept(events));
+        now.out.events().forEach(event -> event.accept(listener));
         for (ClientClose close : now.out.closes()) {
             onClose(close.reason());
             Host client = clients.get(SimSockets.hostOf(close.channel().peer()));
@@ -505,7 +511,8 @@ public final class SimServer implements SocketOwner, DiskOwner {
 
         @Override
         public void digestMismatch(long zxid, long expected, long actual) {
-            throw new ViolationError("I8", "member " + number + " finds another digest at " + Zxid.format(zxid));
+            ViolationError.unless(
+                    cluster.hasHostileMember(), "I8", "member %s finds another digest at %x", number, zxid);
         }
 
         @Override
@@ -517,14 +524,14 @@ public final class SimServer implements SocketOwner, DiskOwner {
         public void ensembleProblem(ZabOutput.Trace.Severity severity, String text) {
             print(text);
             ViolationError.unless(
-                    severity != ZabOutput.Trace.Severity.ERROR, "ERROR", "member %s reports: %s", number, text);
+                    severity != ZabOutput.Trace.Severity.ERROR || cluster.hasHostileMember(), "ERROR", "member %s reports: %s", number, text);
         }
     }
 
-    /** Checks that this member does not blame another one, since all members are production servers. */
+    /** Checks that this member does not blame another one, unless one is hostile. */
     void checkReason(TransitionReason reason, long peer) {
         ViolationError.unless(
-                reason != TransitionReason.PROTOCOL_VIOLATION, "ERROR", "member %s blames member %s", number, peer);
+                reason != TransitionReason.PROTOCOL_VIOLATION || cluster.hasHostileMember(), "ERROR", "member %s blames member %s", number, peer);
     }
 
     private void onRole(Role next, long epoch, TransitionReason reason) {
@@ -556,7 +563,8 @@ public final class SimServer implements SocketOwner, DiskOwner {
             case RESUME_REFUSED -> context.reached(CoveragePoint.RESUME_REFUSED);
             case ZXID_AHEAD -> context.reached(CoveragePoint.ZXID_AHEAD);
             case WRITE_SKIPPED, PROTOCOL_VIOLATION, REPLY_TOO_LARGE, UNIMPLEMENTED, AUTH_FAILED ->
-                throw new ViolationError("G2", "member " + number + " ends a client's connection: " + reason);
+                ViolationError.unless(
+                        cluster.hasHostileMember(), "G2", "member %s ends a client's connection: %s", number, reason);
             default -> {
                 // These reasons are normal.
             }
@@ -590,8 +598,12 @@ public final class SimServer implements SocketOwner, DiskOwner {
     }
 
     @Override
-    public Host hostAt(int address) {
-        return cluster.member(address);
+    public @Nullable Host hostAt(int address) {
+        return cluster.hostAt(address);
+    }
+
+    boolean hasHostilePeer() {
+        return cluster.hasHostileMember();
     }
 
     /** Returns whether the member accepts connections of members that it does not list. */

@@ -5,6 +5,7 @@ import dev.baton.server.statemachine.RemoteClient;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.ViolationError;
 import dev.baton.simulation.net.Connection;
+import dev.baton.simulation.net.Host;
 import dev.baton.simulation.net.Network;
 import dev.baton.simulation.net.Receiver;
 import java.net.InetAddress;
@@ -38,8 +39,15 @@ public final class SimSockets {
         return new ServerEventLoop(onError, loop, () -> new SimListener(this), () -> new SimSocket(this, null));
     }
 
-    /** Returns the IP address of a host. */
-    public static InetAddress ip(int host, String name) throws UnknownHostException {
+    /** Returns the IP address for a name such as {@code host3}. */
+    public static InetAddress resolve(String name) throws UnknownHostException {
+        if (!name.matches("host\\d{1,2}")) {
+            throw new UnknownHostException(name);
+        }
+        return ip(Integer.parseInt(name.substring("host".length())), name);
+    }
+
+    private static InetAddress ip(int host, String name) throws UnknownHostException {
         byte[] bytes = SUBNET.clone();
         bytes[bytes.length - 1] = (byte) host;
         return InetAddress.getByAddress(name, bytes);
@@ -72,9 +80,13 @@ public final class SimSockets {
 
     /** Opens a connection. The consumer receives null after a failure. */
     void dial(InetSocketAddress to, Receiver receiver, Consumer<@Nullable Connection> outcome) {
-        int host = to.getAddress().getAddress()[SUBNET.length - 1] & 0xFF;
+        Host host = owner.hostAt(to.getAddress().getAddress()[SUBNET.length - 1] & 0xFF);
+        if (host == null) {
+            loop.execute(() -> outcome.accept(null));
+            return;
+        }
         try {
-            network.dial(owner, receiver, owner.hostAt(host), to.getPort(), made -> {
+            network.dial(owner, receiver, host, to.getPort(), made -> {
                 if (!loop.isEnded()) {
                     owner.handle(() -> outcome.accept(made));
                 } else if (made != null) {

@@ -1,13 +1,15 @@
 package dev.baton.simulation.socket;
 
 import dev.baton.simulation.net.Host;
+import org.jspecify.annotations.Nullable;
 
 /** The process that uses sockets. */
 public interface SocketOwner extends Host {
     /** Runs an event on the event loop, and then all tasks that are due. */
     void handle(Runnable event);
 
-    /** Returns the host with this address. */
+    /** Returns the host with this address, or null if there is none. */
+    @Nullable
     Host hostAt(int address);
 
     /**

@@ -1,7 +1,15 @@
 package dev.baton.simulation.ensemble;
 
-import dev.baton.server.quorum.MajorityQuorum;
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.statemachine.ServerEvents;
+import dev.baton.server.statemachine.ServerInput;
+import dev.baton.server.zab.PeerMessage;
+import java.lang.reflect.Proxy;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.statemachine.ServerConfig;
@@ -22,7 +30,7 @@ import dev.baton.wire.session.ConnectRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -42,26 +50,59 @@ final class Ensemble implements SimCluster {
     private final List<SimServer> servers = new ArrayList<>();
     private final List<ScriptedClient> clients = new ArrayList<>();
 
+    /** The first configuration of each member. */
+    private final List<ServerConfig> configs = new ArrayList<>();
+
+    /** The events that each member has reported, as text. */
+    private final List<List<String>> events = new ArrayList<>();
+
+    /** The hosts that an attacker runs in place of members, by address. */
+    private final Map<Integer, Host> hostile = new TreeMap<>();
+
+    private final List<EnsembleMember> firstMembers;
+    private final UnaryOperator<ServerConfig> change;
+
     /** @param change changes the settings of each member */
     Ensemble(long seed, int voters, int observers, UnaryOperator<ServerConfig> change) {
+        this.change = change;
         context = new SimContext(seed, false);
         network = new Network(context, LATENCY);
-        TreeSet<Long> observing = new TreeSet<>(
-                LongStream.rangeClosed(voters + 1, voters + observers).boxed().toList());
-        Membership membership = new Membership(
-                MajorityQuorum.of(LongStream.rangeClosed(1, voters).boxed().toList()), observing, 0, "version=0");
+        firstMembers = LongStream.rangeClosed(1, voters + observers)
+                .mapToObj(id -> entry(id, id <= voters))
+                .toList();
         historyChecker = new HistoryChecker(
-                context, membership.quorum(), sid -> member(sid).disk());
-        ElectionSettings election = new ElectionSettings(50 * MILLI, 50 * MILLI, SECOND, true);
-        for (int sid = 1; sid <= voters + observers; sid++) {
-            ZabConfig config = ZabConfig.of(sid, membership, TICK, 10, 5).withElection(election);
-            ServerConfig node = ServerConfig.standalone(SessionPasswords.apacheCompatible())
-                    .withSessions(new SessionPolicy(100, 200, 20_000))
-                    .withFeatures(new ServerConfig.Features(true, false, false).withReadOnlyMode())
-                    .withEnsemble(config);
-            SimServer server = new SimServer(this, change.apply(node), sid, LATENCY);
-            servers.add(server);
+                context, EnsembleConfig.of(firstMembers, 0).membership().quorum(), id -> member(id).disk());
+        firstMembers.forEach(member -> add(firstMembers));
+    }
+
+    /** Returns the entry of a member in the configuration. */
+    static EnsembleMember entry(long id, boolean voter) {
+        return new EnsembleMember(id, "host" + id, Network.QUORUM_PORT, Network.ELECTION_PORT, voter, "", 2181);
+    }
+
+    /** Adds the member with the next number. Its configuration lists these members. */
+    private SimServer add(List<EnsembleMember> listed) {
+        int id = servers.size() + 1;
+        ZabConfig zab = ZabConfig.of(id, EnsembleConfig.of(listed, 0).membership(), TICK, 10, 5)
+                .withElection(new ElectionSettings(50 * MILLI, 50 * MILLI, SECOND, true));
+        ServerConfig config = change.apply(ServerConfig.standalone(SessionPasswords.apacheCompatible())
+                .withSessions(new SessionPolicy(100, 200, 20_000))
+                .withFeatures(new ServerConfig.Features(true, false, false).withReadOnlyMode())
+                .withEnsemble(zab));
+        if (config.sessions().local() != SessionPolicy.Local.NONE) {
+            historyChecker.allowLocalSessions();
         }
+        SimServer server = new SimServer(this, config, id, LATENCY);
+        List<String> texts = new ArrayList<>();
+        server.listen((ServerEvents) Proxy.newProxyInstance(
+                ServerEvents.class.getClassLoader(), new Class<?>[] {ServerEvents.class}, (proxy, event, values) -> {
+                    texts.add(event.getName() + Arrays.toString(values));
+                    return null;
+                }));
+        servers.add(server);
+        configs.add(config);
+        events.add(texts);
+        return server;
     }
 
     /**
@@ -78,6 +119,48 @@ final class Ensemble implements SimCluster {
         ensemble.servers.forEach(SimServer::start);
         ensemble.awaitAllServing();
         return ensemble;
+    }
+
+    /** Starts an ensemble whose members every client may change. */
+    static Ensemble reconfigurable(long seed, int voters, int observers) {
+        return started(seed, voters, observers, Ensemble::withReconfig);
+    }
+
+    static ServerConfig withReconfig(ServerConfig config) {
+        return config.withFeatures(new ServerConfig.Features(true, false, true).withReadOnlyMode())
+                .withAuth(config.auth().withSkipAcl(true));
+    }
+
+    /** Starts one more member. Its configuration lists the first members and itself. */
+    SimServer join(boolean asVoter) {
+        List<EnsembleMember> listed = new ArrayList<>(firstMembers);
+        listed.add(entry(servers.size() + 1, asVoter));
+        SimServer joiner = add(listed);
+        joiner.start();
+        return joiner;
+    }
+
+    /** Gives a stopped member its first configuration file again. */
+    void resetConfigFile(SimServer server) {
+        server.configure(configs.get(server.address() - 1));
+    }
+
+    /** Ends the process of a member. From now on, an attacker uses its address and its number. */
+    HostileMember takeOver(SimServer server, Consumer<PeerMessage> listener) {
+        server.crash();
+        HostileMember attacker = new HostileMember(network, server.address(), listener);
+        hostile.put(server.address(), attacker);
+        return attacker;
+    }
+
+    @Override
+    public boolean hasHostileMember() {
+        return !hostile.isEmpty();
+    }
+
+    @Override
+    public @Nullable Host hostAt(int address) {
+        return hostile.getOrDefault(address, address >= 1 && address <= servers.size() ? member(address) : null);
     }
 
     @Override
@@ -227,6 +310,23 @@ final class Ensemble implements SimCluster {
                 network.cut(other, server);
             }
         }
+    }
+
+    /** Lets an operator end a session at this member. */
+    void expire(ScriptedClient client, SimServer at) {
+        at.step(new ServerInput.ExpireSession(client.id()));
+    }
+
+    /** Tells the leader whether the socket to a learner is full. While it is, the learner gets pings, but no proposals. */
+    void congest(SimServer learner, boolean full) {
+        leader().step(new ServerInput.PeerCongestion(learner.address(), full));
+    }
+
+    /** Returns the events of a member that begin with this text, for example {@code sessionEnded[17, true}. */
+    List<String> events(SimServer server, String start) {
+        return events.get(server.address() - 1).stream()
+                .filter(text -> text.startsWith(start))
+                .toList();
     }
 
     void heal() {

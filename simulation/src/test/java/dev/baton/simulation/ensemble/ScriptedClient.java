@@ -148,6 +148,12 @@ final class ScriptedClient implements Host, Receiver {
         return new Create.Request(path, path.getBytes(StandardCharsets.UTF_8), Acl.OPEN, flags);
     }
 
+    /** Closes the connection, but not the session. */
+    void drop() {
+        connection.close(this);
+        onClosed(connection);
+    }
+
     private void transmit(int xid, OpRequest request) {
         transmit(out -> {
             out.writeInt(xid);

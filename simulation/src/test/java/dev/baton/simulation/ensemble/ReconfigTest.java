@@ -1,7 +1,8 @@
-package dev.baton.server.statemachine.sim;
+package dev.baton.simulation.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.simulation.process.SimServer;
 import dev.baton.data.ErrorCode;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
@@ -9,13 +10,16 @@ import dev.baton.server.statemachine.ServerView;
 import dev.baton.wire.op.Exists;
 import dev.baton.wire.op.GetData;
 import dev.baton.wire.op.Reconfig;
+import dev.baton.wire.session.ConnectRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -41,7 +45,7 @@ class ReconfigTest {
         return new Reconfig.Request(null, ids, null, -1);
     }
 
-    private static EnsembleConfig configuration(Ensemble ensemble, SimClient client) {
+    private static EnsembleConfig configuration(Ensemble ensemble, ScriptedClient client) {
         GetData.Response read = ensemble.ok(client, new GetData.Request(CONFIG, false));
         return EnsembleConfig.parse(new String(read.data(), StandardCharsets.UTF_8));
     }
@@ -50,13 +54,13 @@ class ReconfigTest {
         TreeSet<Long> expected = new TreeSet<>(LongStream.of(voters).boxed().toList());
         ensemble.await(
                 "a leader among " + expected,
-                () -> ensemble.members().stream().anyMatch(m -> m.isLeader() && expected.contains(m.id())));
+                () -> ensemble.servers().stream().anyMatch(m -> m.isLeader() && expected.contains((long) m.address())));
         ensemble.awaitAllServing();
-        for (SimNode member : ensemble.members()) {
+        for (SimServer member : ensemble.servers()) {
             if (member.isUp()) {
-                SimClient client = ensemble.open(member);
+                ScriptedClient client = ensemble.open(member);
                 ensemble.await(
-                        "the configuration at " + member.id(),
+                        "the configuration at " + member.address(),
                         () -> configuration(ensemble, client).voters().equals(expected));
             }
         }
@@ -65,8 +69,8 @@ class ReconfigTest {
     @Test
     void everyMemberShowsTheConfigurationItStartedWithUnderTheFirstLeadersVersion() {
         Ensemble ensemble = Ensemble.reconfigurable(1, 3, 1);
-        for (SimNode member : ensemble.members()) {
-            SimClient client = ensemble.open(member);
+        for (SimServer member : ensemble.servers()) {
+            ScriptedClient client = ensemble.open(member);
             EnsembleConfig shown = configuration(ensemble, client);
             assertThat(shown.version()).isEqualTo(0x100000000L);
             assertThat(shown.voters()).containsExactly(1L, 2L, 3L);
@@ -81,10 +85,10 @@ class ReconfigTest {
     @Test
     void newMembersReplaceAllOldOnes() {
         Ensemble ensemble = Ensemble.reconfigurable(12, 3, 0);
-        SimClient writer = ensemble.open(ensemble.leader());
-        ensemble.ok(writer, SimClient.create("/before", 0));
+        ScriptedClient writer = ensemble.open(ensemble.leader());
+        ensemble.ok(writer, ScriptedClient.create("/before", 0));
         for (int i = 0; i < 3; i++) {
-            SimNode joiner = ensemble.join(true);
+            SimServer joiner = ensemble.join(true);
             ensemble.await("the joiner serves", joiner::isServing);
             assertThat(joiner.stats().mode()).isEqualTo(ServerView.Mode.FOLLOWER);
         }
@@ -99,41 +103,41 @@ class ReconfigTest {
             ensemble.member(old).crash();
         }
         ensemble.awaitAllServing();
-        SimClient after = ensemble.open(ensemble.leader());
+        ScriptedClient after = ensemble.open(ensemble.leader());
         ensemble.ok(after, new Exists.Request("/before", false));
-        ensemble.ok(after, SimClient.create("/after", 0));
+        ensemble.ok(after, ScriptedClient.create("/after", 0));
         ensemble.awaitEqual();
     }
 
     @Test
     void whoWasRemovedFollowsWithoutAVoice() {
         Ensemble ensemble = Ensemble.reconfigurable(3, 4, 0);
-        SimNode leader = ensemble.leader();
-        SimClient client = ensemble.open(leader);
-        ensemble.ok(client, leave(String.valueOf(leader.id())));
-        ensemble.await("another leader", () -> ensemble.members().stream().anyMatch(m -> m.isLeader() && m != leader));
+        SimServer leader = ensemble.leader();
+        ScriptedClient client = ensemble.open(leader);
+        ensemble.ok(client, leave(String.valueOf(leader.address())));
+        ensemble.await("another leader", () -> ensemble.servers().stream().anyMatch(m -> m.isLeader() && m != leader));
         ensemble.awaitAllServing();
         assertThat(leader.stats().mode()).isEqualTo(ServerView.Mode.FOLLOWER);
         // Three voters are left. If one of them is down, the member without a vote must not replace it.
-        SimNode other = ensemble.members().stream()
+        SimServer other = ensemble.servers().stream()
                 .filter(m -> m != leader && !m.isLeader())
                 .findFirst()
                 .orElseThrow();
         other.crash();
         ensemble.awaitAllServing();
-        SimNode third = ensemble.members().stream()
+        SimServer third = ensemble.servers().stream()
                 .filter(m -> m.isUp() && m != leader && !m.isLeader())
                 .findFirst()
                 .orElseThrow();
         third.crash();
-        ensemble.await("no service", () -> ensemble.members().stream().noneMatch(SimNode::isServing));
+        ensemble.await("no service", () -> ensemble.servers().stream().noneMatch(SimServer::isServing));
     }
 
     @Test
     void anObserverIsPromotedAndAVoterBecomesAnObserver() {
         Ensemble ensemble = Ensemble.reconfigurable(4, 3, 1);
-        SimNode voter = ensemble.follower();
-        String change = Ensemble.entry(4, true) + "," + Ensemble.entry(voter.id(), false);
+        SimServer voter = ensemble.follower();
+        String change = Ensemble.entry(4, true) + "," + Ensemble.entry(voter.address(), false);
         ensemble.ok(ensemble.open(ensemble.leader()), new Reconfig.Request(change, null, null, -1));
         ensemble.await(
                 "both roles",
@@ -153,7 +157,7 @@ class ReconfigTest {
     @Test
     void whatCannotBeIsRefusedAndChangesNothing() {
         Ensemble ensemble = Ensemble.reconfigurable(5, 3, 0);
-        SimClient client = ensemble.open(ensemble.follower());
+        ScriptedClient client = ensemble.open(ensemble.follower());
         EnsembleConfig before = configuration(ensemble, client);
         assertThat(refusal(ensemble, "server.4=host4:1:2", null)).isEqualTo(ErrorCode.BAD_ARGUMENTS);
         assertThat(refusal(ensemble, "server.4=host1:2888:9;1", null)).isEqualTo(ErrorCode.BAD_ARGUMENTS);
@@ -181,16 +185,18 @@ class ReconfigTest {
     @Test
     void oneAtATime() {
         Ensemble ensemble = Ensemble.reconfigurable(6, 5, 0);
-        SimNode leader = ensemble.leader();
-        SimClient first = ensemble.open(leader);
-        SimClient second = ensemble.open(leader);
-        String followers = ensemble.members().stream()
+        SimServer leader = ensemble.leader();
+        ScriptedClient first = ensemble.open(leader);
+        ScriptedClient second = ensemble.open(leader);
+        String followers = ensemble.servers().stream()
                 .filter(m -> m != leader)
-                .map(m -> String.valueOf(m.id()))
+                .map(m -> String.valueOf(m.address()))
                 .findFirst()
                 .orElseThrow();
-        SimClient.Call one = first.send(leave(followers));
-        SimClient.Call two = second.send(leave(followers));
+        ensemble.servers().forEach(server -> server.disk().stallUntil(ensemble.now() + Ensemble.TICK));
+        ScriptedClient.Call one = first.send(leave(followers));
+        ensemble.run(2 * Ensemble.LATENCY);
+        ScriptedClient.Call two = second.send(leave(followers));
         ensemble.await("both answers", () -> one.done && two.done);
         assertThat(one.ok()).isTrue();
         assertThat(two.error()).isEqualTo(ErrorCode.RECONFIG_IN_PROGRESS);
@@ -214,20 +220,21 @@ class ReconfigTest {
         ensemble.join(true);
         ensemble.join(true);
         ensemble.awaitAllServing();
+        Random random = new Random(seed);
         List<String> acknowledged = new ArrayList<>();
         int changes = 0;
         for (int round = 0; round < 25; round++) {
-            disturb(ensemble);
-            List<SimClient.Call> calls = new ArrayList<>();
+            disturb(ensemble, random);
+            List<ScriptedClient.Call> calls = new ArrayList<>();
             List<String> paths = new ArrayList<>();
-            SimClient.Call change = null;
-            for (SimNode member : ensemble.members()) {
+            ScriptedClient.Call change = null;
+            for (SimServer member : ensemble.servers()) {
                 if (!member.isServing()) {
                     continue;
                 }
-                SimClient client = ensemble.begin(
+                ScriptedClient client = ensemble.begin(
                         member,
-                        new dev.baton.wire.session.ConnectRequest(
+                        new ConnectRequest(
                                 0, 0, Ensemble.TIMEOUT_MILLIS, 0, new byte[16], false),
                         0);
                 ensemble.run(60 * Ensemble.MILLI);
@@ -235,13 +242,13 @@ class ReconfigTest {
                     continue;
                 }
                 if (change == null) {
-                    change = client.send(randomChange(ensemble));
+                    change = client.send(randomChange(random));
                 }
-                String path = "/r" + round + "-" + member.id();
+                String path = "/r" + round + "-" + member.address();
                 paths.add(path);
-                calls.add(client.send(SimClient.create(path, 0)));
+                calls.add(client.send(ScriptedClient.create(path, 0)));
             }
-            ensemble.run((50 + ensemble.random.nextInt(400)) * Ensemble.MILLI);
+            ensemble.run((50 + random.nextInt(400)) * Ensemble.MILLI);
             for (int i = 0; i < calls.size(); i++) {
                 if (calls.get(i).done && calls.get(i).ok()) {
                     acknowledged.add(paths.get(i));
@@ -250,45 +257,83 @@ class ReconfigTest {
             changes += change != null && change.done && change.ok() ? 1 : 0;
         }
         ensemble.heal();
-        for (SimNode member : ensemble.members()) {
+        for (SimServer member : ensemble.servers()) {
             if (!member.isUp()) {
-                member.start();
+                restart(ensemble, member, random);
             }
         }
         ensemble.awaitEqual();
-        SimClient reader = ensemble.open(ensemble.leader());
+        ScriptedClient reader = ensemble.open(ensemble.leader());
         for (String path : acknowledged) {
             ensemble.ok(reader, new Exists.Request(path, false));
         }
         assertThat(configuration(ensemble, reader).voters())
-                .contains(ensemble.leader().id());
+                .contains((long) ensemble.leader().address());
         CHANGES.add(changes);
     }
 
-    /** Regression: a member that had a vote only in the pending configuration did not know of it and sent no vote. */
+    /** Regression: a member that had a vote only in the pending configuration ignored the voters' lower round. */
     @Test
-    void seed36_whoHasAVoiceOnlyInAPendingConfigurationIsHeard() {
-        nothingIsLostInRandomChangesAndCrashes(36);
-    }
-
-    /** Regression: such a member also ignored the others' election round, which was behind its own. */
-    @Test
-    void seed32_whoHasNoVoiceTakesTheRoundOfThoseWhoHave() {
-        nothingIsLostInRandomChangesAndCrashes(32);
+    void aMemberWithoutAVoteTakesTheRoundOfTheVoters() {
+        Ensemble ensemble = Ensemble.reconfigurable(32, 3, 0);
+        SimServer fourth = ensemble.join(true);
+        // Each election increases the round of the member. The voters begin with round 1 after their restart.
+        for (int i = 0; i < 20; i++) {
+            ensemble.awaitAllServing();
+            ensemble.network().resetAll(fourth);
+            ensemble.await("an election", () -> !fourth.isServing());
+        }
+        interruptChangeThatNeeds(ensemble, fourth);
+        assertThatTheChangeCompletes(ensemble);
     }
 
     /**
-     * Regression: a new configuration needed a quorum that included observers, but as observers they acknowledged
-     * nothing.
+     * Two regressions. A member that had a vote only in the pending configuration did not know of it and sent no vote.
+     * And a new configuration needed a quorum that included observers, but as observers they acknowledged nothing.
      */
     @Test
-    void seed1045_whoIsToVoteDoesNotObserve() {
-        nothingIsLostInRandomChangesAndCrashes(1045);
+    void anObserverVotesAndFollowsIfAPendingConfigurationGivesItAVote() {
+        Ensemble ensemble = Ensemble.reconfigurable(1045, 3, 1);
+        interruptChangeThatNeeds(ensemble, ensemble.member(4));
+        assertThatTheChangeCompletes(ensemble);
+    }
+
+    /**
+     * Lets the leader propose three voters: itself, a follower and the fourth member. Neither of the two receives the
+     * proposal. Then the follower ends for good, and the other old voters restart. So they need the fourth member.
+     */
+    private static void interruptChangeThatNeeds(Ensemble ensemble, SimServer fourth) {
+        ensemble.awaitAllServing();
+        SimServer leader = ensemble.leader();
+        SimServer lost = ensemble.follower(0);
+        SimServer leaving = ensemble.follower(1);
+        ScriptedClient client = ensemble.open(leader);
+        ensemble.awaitEqual();
+        ensemble.network().cut(leader, lost);
+        ensemble.network().cut(leader, fourth);
+        ScriptedClient.Call change = client.send(
+                new Reconfig.Request(null, null, joiners(leader.address(), lost.address(), fourth.address()), -1));
+        ensemble.run(Ensemble.TICK / 2);
+        assertThat(change.done).isFalse();
+        lost.losePower();
+        leader.losePower();
+        leaving.losePower();
+        ensemble.heal();
+        leader.start();
+        leaving.start();
+    }
+
+    private static void assertThatTheChangeCompletes(Ensemble ensemble) {
+        ensemble.await("a leader", () -> ensemble.servers().stream().anyMatch(SimServer::isLeader));
+        ensemble.awaitEqual();
+        assertThat(configuration(ensemble, ensemble.open(ensemble.member(4))).voters())
+                .hasSize(3)
+                .contains(4L);
     }
 
     private static final List<Integer> CHANGES = new ArrayList<>();
 
-    @org.junit.jupiter.api.AfterAll
+    @AfterAll
     static void changesTookPlace() {
         if (CHANGES.size() < 5) {
             return;
@@ -298,10 +343,10 @@ class ReconfigTest {
                 .isGreaterThanOrEqualTo(CHANGES.size());
     }
 
-    private static Reconfig.Request randomChange(Ensemble ensemble) {
+    private static Reconfig.Request randomChange(Random random) {
         List<EnsembleMember> chosen = new ArrayList<>();
         for (long id = 1; id <= 5; id++) {
-            int part = ensemble.random.nextInt(4);
+            int part = random.nextInt(4);
             if (part > 0) {
                 chosen.add(Ensemble.entry(id, part > 1));
             }
@@ -310,23 +355,31 @@ class ReconfigTest {
         return new Reconfig.Request(null, null, all.isEmpty() ? joiners(1, 2, 3) : all, -1);
     }
 
-    private static void disturb(Ensemble ensemble) {
-        SimNode member = ensemble.members()
-                .get(ensemble.random.nextInt(ensemble.members().size()));
-        switch (ensemble.random.nextInt(6)) {
+    /** A server writes its configuration file last, so a crash may lose the changes of the file. */
+    private static void restart(Ensemble ensemble, SimServer member, Random random) {
+        if (random.nextBoolean()) {
+            ensemble.resetConfigFile(member);
+        }
+        member.start();
+    }
+
+    private static void disturb(Ensemble ensemble, Random random) {
+        SimServer member = ensemble.servers()
+                .get(random.nextInt(ensemble.servers().size()));
+        switch (random.nextInt(6)) {
             case 0, 1 -> {
                 if (member.isUp()) {
                     member.crash();
                 } else {
-                    member.start();
+                    restart(ensemble, member, random);
                 }
             }
             case 2 -> ensemble.isolate(member);
             case 3 -> ensemble.heal();
             case 4 -> {
-                for (SimNode down : ensemble.members()) {
+                for (SimServer down : ensemble.servers()) {
                     if (!down.isUp()) {
-                        down.start();
+                        restart(ensemble, down, random);
                     }
                 }
             }

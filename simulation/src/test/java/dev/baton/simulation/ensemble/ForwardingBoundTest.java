@@ -1,7 +1,8 @@
-package dev.baton.server.statemachine.sim;
+package dev.baton.simulation.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.simulation.process.SimServer;
 import dev.baton.data.Acl;
 import dev.baton.server.statemachine.ServerLimits;
 import dev.baton.wire.op.Create;
@@ -24,13 +25,13 @@ class ForwardingBoundTest {
     void aLearnerAsksForNoMoreSessionsThanFitAndForTheRestInTheirTurn() {
         int openingBytes = 260;
         ServerLimits limits = new ServerLimits(1_000, 4 << 20, 16 << 20, 4_096, 10 * openingBytes, 8, 100);
-        Ensemble ensemble = Ensemble.changed(3, 3, 0, config -> config.withLimits(limits));
-        SimNode leader = ensemble.leader();
-        SimNode follower = ensemble.follower();
+        Ensemble ensemble = Ensemble.started(3, 3, 0, config -> config.withLimits(limits));
+        SimServer leader = ensemble.leader();
+        SimServer follower = ensemble.follower();
         long before = leader.view().serverStats().counters().writeCount();
         // The follower does not receive the leader's commits.
         ensemble.network().cut(leader, follower);
-        List<SimClient> clients = new ArrayList<>();
+        List<ScriptedClient> clients = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             clients.add(ensemble.begin(
                     follower, new ConnectRequest(0, 0, Ensemble.TIMEOUT_MILLIS, 0, new byte[16], false), 0));
@@ -43,17 +44,17 @@ class ForwardingBoundTest {
 
     @Test
     void aLearnerSendsNoMoreThanFitsAndTheRestInItsTurn() {
-        Ensemble ensemble = Ensemble.changed(3, 3, 0, config -> config.withLimits(LIMITS));
-        SimNode follower = ensemble.follower();
-        List<SimClient> clients = new ArrayList<>();
+        Ensemble ensemble = Ensemble.started(3, 3, 0, config -> config.withLimits(LIMITS));
+        SimServer follower = ensemble.follower();
+        List<ScriptedClient> clients = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(ensemble.open(follower));
         }
         long before = follower.view().serverStats().counters().writeCount();
         // The follower does not receive the leader's commits.
         ensemble.network().cut(ensemble.leader(), follower);
-        List<SimClient.Call> calls = new ArrayList<>();
-        for (SimClient client : clients) {
+        List<ScriptedClient.Call> calls = new ArrayList<>();
+        for (ScriptedClient client : clients) {
             for (int n = 0; n < EACH; n++) {
                 calls.add(client.send(new Create.Request("/n" + calls.size(), new byte[BYTES], Acl.OPEN, 0)));
             }
@@ -64,8 +65,8 @@ class ForwardingBoundTest {
                 .isBetween(40L, 50L);
         ensemble.heal();
         ensemble.await("all answers", () -> calls.stream().allMatch(call -> call.done));
-        assertThat(calls).allMatch(SimClient.Call::ok);
-        assertThat(clients).allMatch(SimClient::isConnected);
+        assertThat(calls).allMatch(ScriptedClient.Call::ok);
+        assertThat(clients).allMatch(ScriptedClient::isConnected);
         ensemble.awaitEqual();
     }
 }

@@ -1,7 +1,8 @@
-package dev.baton.server.statemachine.sim;
+package dev.baton.simulation.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.simulation.process.SimServer;
 import dev.baton.data.Acl;
 import dev.baton.server.statemachine.SnapshotPolicy;
 import dev.baton.wire.op.Create;
@@ -12,20 +13,20 @@ class SlowLeaderDiskTest {
     private static final int WRITES = 200;
     private static final int SNAPSHOT_EVERY = 20;
 
-    /** The leader must publish no snapshot that is newer than its log. {@link SimStorage} rejects such a snapshot. */
+    /** The leader must publish no snapshot that is newer than its log. The simulator rejects such a snapshot. */
     @Test
     void writesDoNotWaitForTheLeadersDiskButItsSnapshotsDo() {
         Ensemble ensemble =
-                Ensemble.changed(5, 3, 0, config -> config.withSnapshots(new SnapshotPolicy(SNAPSHOT_EVERY, 0, 3, 0)));
-        SimNode leader = ensemble.leader();
-        SimClient client = ensemble.open(leader);
+                Ensemble.started(5, 3, 0, config -> config.withSnapshots(new SnapshotPolicy(SNAPSHOT_EVERY, 0, 3, 0)));
+        SimServer leader = ensemble.leader();
+        ScriptedClient client = ensemble.open(leader);
         long snapshotsBefore = leader.view().serverStats().counters().snapshotCount();
-        leader.storage().slow(400 * Ensemble.MILLI);
+        leader.disk().slow(400 * Ensemble.MILLI);
         int aheadOfDisk = 0;
         long begun = ensemble.now();
         for (int i = 0; i < WRITES; i++) {
             ensemble.ok(client, new Create.Request("/n" + i, new byte[10], Acl.OPEN, 0));
-            aheadOfDisk += leader.view().digest().zxid() > leader.storage().lastZxid() ? 1 : 0;
+            aheadOfDisk += leader.view().digest().zxid() > leader.disk().durableZxid() ? 1 : 0;
         }
         assertThat(ensemble.now() - begun).as("200 writes, one after the other").isLessThan(4 * Ensemble.SECOND);
         assertThat(aheadOfDisk).isGreaterThan(WRITES / 2);

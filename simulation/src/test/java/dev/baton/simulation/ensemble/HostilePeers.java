@@ -1,9 +1,7 @@
-package dev.baton.server.statemachine.sim;
+package dev.baton.simulation.ensemble;
 
+import dev.baton.simulation.process.SimServer;
 import dev.baton.server.statemachine.HostileRecords;
-import dev.baton.server.statemachine.ServerInput;
-import dev.baton.server.tree.DataTree;
-import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.election.Notification;
@@ -12,20 +10,15 @@ import dev.baton.server.zab.election.Vote;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
-import dev.baton.server.zab.wire.ElectionCodec;
-import dev.baton.server.zab.wire.QuorumCodec;
-import dev.baton.wire.io.MalformedRecordException;
-import dev.baton.wire.io.WireReader;
-import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpKind;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.session.ConnectRequest;
 import java.util.ArrayDeque;
+import dev.baton.simulation.net.Network;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * All other members of an ensemble, as an attacker controls them. Most of the time they follow the protocol, so that
@@ -35,49 +28,55 @@ final class HostilePeers {
     private static final int PROTOCOL = PeerMessage.LearnerInfo.PROTOCOL_VERSION;
 
     private final Ensemble ensemble;
-    private final SimNode target;
+    private final SimServer target;
     private final Random random;
     private final HostileRecords records;
 
-    /** The next right messages of each hostile member. */
-    private final SortedMap<Long, ArrayDeque<PeerMessage>> next = new TreeMap<>();
+    /** A hostile member, and its next right messages. */
+    private record Peer(HostileMember member, ArrayDeque<PeerMessage> due) {}
 
-    private SimClient client;
+    private final List<Peer> peers = new ArrayList<>();
+
+    private ScriptedClient client;
     private long candidate;
     private long epoch;
     private long last;
 
-    HostilePeers(Ensemble ensemble, SimNode target, Random random) {
+    HostilePeers(Ensemble ensemble, SimServer target, Random random) {
         this.ensemble = ensemble;
         this.target = target;
         this.random = random;
         records = new HostileRecords(random);
         candidate = 1 + random.nextInt(3);
-        for (SimNode member : ensemble.members()) {
-            if (member != target) {
-                next.put(member.id(), new ArrayDeque<>());
-                ensemble.network().replace(member, heard -> answer(next.get(member.id()), member.id(), heard));
-                target.step(new ServerInput.PeerUp(member.id(), PeerConnectionType.ELECTION));
+        for (SimServer server : ensemble.servers()) {
+            if (server != target) {
+                ArrayDeque<PeerMessage> due = new ArrayDeque<>();
+                HostileMember member = ensemble.takeOver(server, heard -> answer(due, heard));
+                member.connect(target, Network.ELECTION_PORT);
+                peers.add(new Peer(member, due));
             }
         }
     }
 
     /** Lets one of the members send something. */
     void act() {
-        long peer = List.copyOf(next.keySet()).get(random.nextInt(next.size()));
-        ArrayDeque<PeerMessage> due = next.get(peer);
+        Peer peer = peers.get(random.nextInt(peers.size()));
+        HostileMember member = peer.member();
+        ArrayDeque<PeerMessage> due = peer.due();
         switch (random.nextInt(40)) {
-            case 0 -> target.step(new ServerInput.PeerUp(peer, type()));
-            case 1 -> target.step(new ServerInput.PeerDown(peer, type()));
+            case 0 -> member.connect(target, port());
+            case 1 -> member.disconnect(target, port());
             case 2 -> candidate = 1 + random.nextInt(3);
-            case 3, 4, 5 -> send(peer, records.any(PeerMessage.class));
+            case 3, 4, 5 -> send(member, records.any(PeerMessage.class));
             case 6 -> due.poll();
             case 7 -> due.addLast(records.any(PeerMessage.class));
-            case 8 -> learn(peer, due);
+            case 8 -> learn(member, due);
             case 9, 10 -> useService();
             default -> {
                 if (!due.isEmpty()) {
-                    send(peer, due.poll());
+                    send(member, due.poll());
+                } else if (target.isPretender() && !member.isConnected(target, Network.QUORUM_PORT)) {
+                    learn(member, due);
                 }
             }
         }
@@ -99,61 +98,32 @@ final class HostilePeers {
         }
     }
 
-    private PeerConnectionType type() {
-        return PeerConnectionType.values()[random.nextInt(2)];
+    private int port() {
+        return random.nextBoolean() ? Network.ELECTION_PORT : Network.QUORUM_PORT;
     }
 
     /** Connects to the honest member as a learner. */
-    private void learn(long peer, ArrayDeque<PeerMessage> due) {
+    private void learn(HostileMember member, ArrayDeque<PeerMessage> due) {
         due.clear();
-        target.onLinkUp(ensemble.network().new Link(ensemble.member(peer), target));
+        member.connect(target, Network.QUORUM_PORT);
         due.add(new PeerMessage.LearnerInfo(
-                random.nextInt(8) == 0, Zxid.start(epoch), peer, PROTOCOL, 0, features(), EnsembleId.NONE));
+                random.nextInt(8) == 0, Zxid.start(epoch), member.address(), PROTOCOL, 0, features(), EnsembleId.NONE));
     }
 
     private int features() {
         return random.nextInt(3) > 0 ? PeerFeatures.ALL : random.nextInt() & PeerFeatures.ALL;
     }
 
-    private void send(long peer, PeerMessage message) {
-        PeerMessage received = received(message);
-        if (received == null) {
-            return;
-        }
-        target.step(new ServerInput.FromPeer(peer, received));
-        if (received instanceof PeerMessage.Snap snap && target.isUp()) {
-            target.storage().keepReceived(snap.zxid(), SimStorage.bodyOf(new DataTree()));
-            target.step(new ServerInput.SnapshotProgress(peer, true));
-            target.step(new ServerInput.SnapshotReceived(peer, snap.zxid()));
-        }
-    }
-
-    /** Returns what arrives, sometimes with corrupted bytes. Returns null if the receiver cannot decode it. */
-    private PeerMessage received(PeerMessage message) {
-        WireWriter out = new WireWriter();
-        boolean vote = message instanceof PeerMessage.Election;
-        if (vote) {
-            ElectionCodec.encode(((PeerMessage.Election) message).notification(), out);
-        } else {
-            QuorumCodec.encode(message, out);
-        }
-        byte[] bytes = out.toByteArray();
-        try {
-            WireReader in = new WireReader(random.nextInt(20) == 0 ? records.corrupted(bytes) : bytes);
-            if (vote) {
-                in.skip(Integer.BYTES);
-                return new PeerMessage.Election(ElectionCodec.decode(in));
-            }
-            return QuorumCodec.decode(in);
-        } catch (MalformedRecordException e) {
-            return null;
-        }
+    /** Sends a message, sometimes with corrupted bytes. */
+    private void send(HostileMember member, PeerMessage message) {
+        byte[] bytes = HostileMember.encode(message);
+        member.send(target, HostileMember.portOf(message), random.nextInt(20) == 0 ? records.corrupted(bytes) : bytes);
     }
 
     /** Adds the right answers to a message of the honest member. */
-    private void answer(ArrayDeque<PeerMessage> due, long self, PeerMessage heard) {
+    private void answer(ArrayDeque<PeerMessage> due, PeerMessage heard) {
         switch (heard.kind()) {
-            case ELECTION -> vote(due, self, ((PeerMessage.Election) heard).notification());
+            case ELECTION -> vote(due, ((PeerMessage.Election) heard).notification());
             case LEARNER_INFO -> {
                 epoch = ((PeerMessage.LearnerInfo) heard).acceptedEpoch() + 1;
                 due.add(new PeerMessage.LeaderInfo(Zxid.start(epoch), PROTOCOL, features(), EnsembleId.NONE));
@@ -184,12 +154,12 @@ final class HostilePeers {
         }
     }
 
-    private void vote(ArrayDeque<PeerMessage> due, long self, Notification heard) {
+    private void vote(ArrayDeque<PeerMessage> due, Notification heard) {
         Vote vote = heard.vote();
         records.learn(vote.zxid());
         records.learn(vote.round());
         if (heard.state() == PeerState.LOOKING) {
-            boolean own = candidate == target.id() && vote.leader() == target.id();
+            boolean own = candidate == target.address() && vote.leader() == target.address();
             Vote given = own ? vote : new Vote(candidate, Long.MAX_VALUE >> 2, vote.round(), vote.peerEpoch());
             due.clear();
             due.add(new PeerMessage.Election(new Notification(PeerState.LOOKING, given, "")));

@@ -1,10 +1,12 @@
-package dev.baton.server.statemachine.sim;
+package dev.baton.simulation.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.simulation.process.SimServer;
 import dev.baton.server.statemachine.HostileRecords;
-import dev.baton.server.statemachine.ServerInput;
-import dev.baton.server.zab.PeerConnectionType;
+import dev.baton.simulation.net.Network;
+import dev.baton.server.zab.PeerFeatures;
+import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.log.Zxid;
 import java.util.Random;
@@ -23,37 +25,36 @@ class HostileMemberTest {
 
     private Random random;
     private HostileRecords records;
-    private SimNode hostile;
+    private HostileMember hostile;
     private Ensemble ensemble;
 
     private void begin(long seed) {
         random = new Random(seed);
         records = new HostileRecords(random);
         ensemble = Ensemble.started(seed, 3, 0);
-        SimClient client = ensemble.open(ensemble.leader());
+        ScriptedClient client = ensemble.open(ensemble.leader());
         for (int i = 0; i < 5; i++) {
-            ensemble.ok(client, SimClient.create("/before" + i, 0));
+            ensemble.ok(client, ScriptedClient.create("/before" + i, 0));
         }
         records.learn(client.id());
         records.learn(ensemble.leader().stats().committedZxid());
         records.learn(Zxid.start(ensemble.leader().stats().epoch()));
-        hostile = ensemble.follower();
-        hostile.crash();
+        hostile = ensemble.takeOver(ensemble.follower(), heard -> {});
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void aRunningQuorumServesWhateverASingleMemberSends(long seed) {
         begin(seed);
-        SimNode leader = ensemble.leader();
-        SimNode follower = ensemble.follower();
+        SimServer leader = ensemble.leader();
+        SimServer follower = ensemble.follower();
         for (int i = 0; i < MESSAGES; i++) {
-            SimNode target = random.nextInt(4) == 0 ? follower : leader;
-            target.step(input());
+            SimServer target = random.nextInt(4) == 0 ? follower : leader;
+            attack(target);
             if (i % 100 == 0) {
                 ensemble.run(10 * Ensemble.MILLI);
-                SimClient client = ensemble.open(follower);
-                ensemble.ok(client, SimClient.create("/after" + i, 0));
+                ScriptedClient client = ensemble.open(follower);
+                ensemble.ok(client, ScriptedClient.create("/after" + i, 0));
                 assertThat(leader.isLeader()).as("after %s messages", i).isTrue();
             }
         }
@@ -65,10 +66,14 @@ class HostileMemberTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void noMessageOfALeaderStopsAFollower(long seed) {
         begin(seed);
-        SimNode follower = ensemble.follower();
-        SimNode leader = ensemble.leader();
+        ensemble.historyChecker().stop();
+        SimServer follower = ensemble.follower();
+        SimServer leader = ensemble.leader();
         for (int i = 0; i < MESSAGES; i++) {
-            follower.step(new ServerInput.FromPeer(leader.id(), records.any(PeerMessage.class)));
+            PeerMessage message = records.any(PeerMessage.class);
+            ensemble.network().between(leader, follower).stream()
+                    .filter(connection -> connection.port() == HostileMember.portOf(message))
+                    .forEach(connection -> connection.send(leader, HostileMember.encode(message)));
             if (i % 20 == 0) {
                 ensemble.run(200 * Ensemble.MILLI);
             }
@@ -84,16 +89,18 @@ class HostileMemberTest {
         int followed = 0;
         for (long seed = first; seed < first + SEEDS; seed++) {
             random = new Random(seed);
-            ensemble = Ensemble.ofOne(seed, random.nextBoolean());
-            SimNode honest = ensemble.member(1);
+            ensemble = new Ensemble(seed, 3, 0, random.nextBoolean() ? Ensemble::withReconfig : config -> config);
+            ensemble.historyChecker().stop();
+            SimServer honest = ensemble.member(1);
             try {
+                honest.start();
                 boolean leads = false;
                 boolean follows = false;
                 HostilePeers others = new HostilePeers(ensemble, honest, random);
                 for (int i = 0; i < STEPS; i++) {
                     others.act();
                     ensemble.run((random.nextInt(20) == 0 ? 60 : 1) * Ensemble.MILLI);
-                    assertThat(honest.isUp()).as("it runs: %s", honest.halted).isTrue();
+                    assertThat(honest.isUp()).as("it runs: %s", honest.halted()).isTrue();
                     leads |= honest.isLeader();
                     follows |= honest.isServing() && !honest.isLeader();
                 }
@@ -109,15 +116,32 @@ class HostileMemberTest {
         assertThat(followed).as("runs in which it followed").isGreaterThanOrEqualTo(SEEDS / 5);
     }
 
-    private ServerInput input() {
-        return switch (random.nextInt(8)) {
-            case 0 -> new ServerInput.PeerUp(hostile.id(), type());
-            case 1 -> new ServerInput.PeerDown(hostile.id(), type());
-            default -> new ServerInput.FromPeer(hostile.id(), records.any(PeerMessage.class));
-        };
+    /** Sends a random message. A member closes the connection after most of them, so the attacker opens new ones. */
+    private void attack(SimServer target) {
+        PeerMessage message = records.any(PeerMessage.class);
+        int port = HostileMember.portOf(message);
+        if (random.nextInt(8) == 0) {
+            hostile.disconnect(target, port);
+        }
+        if (!hostile.isConnected(target, port)) {
+            hostile.connect(target, port);
+            if (port == Network.QUORUM_PORT) {
+                hostile.send(target, port, HostileMember.encode(introduction()));
+            }
+        }
+        hostile.send(target, port, HostileMember.encode(message));
+        ensemble.run(Ensemble.MILLI);
     }
 
-    private PeerConnectionType type() {
-        return random.nextInt(4) == 0 ? PeerConnectionType.ELECTION : PeerConnectionType.QUORUM;
+    /** Returns a first packet with which the leader accepts the attacker as a learner. */
+    private PeerMessage introduction() {
+        return new PeerMessage.LearnerInfo(
+                false,
+                0,
+                hostile.address(),
+                PeerMessage.LearnerInfo.PROTOCOL_VERSION,
+                0,
+                PeerFeatures.ALL,
+                EnsembleId.NONE);
     }
 }

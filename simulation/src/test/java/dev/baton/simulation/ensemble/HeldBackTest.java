@@ -1,9 +1,9 @@
-package dev.baton.server.statemachine.sim;
+package dev.baton.simulation.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.simulation.process.SimServer;
 import dev.baton.server.statemachine.CloseReason;
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.statemachine.ServerLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,12 +24,12 @@ class HeldBackTest {
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
     void itsSessionDoesNotExpire(boolean leader, boolean inFlight) {
         ServerLimits limits = inFlight ? FEW_IN_FLIGHT : FEW_PROPOSED;
-        Ensemble ensemble = Ensemble.changed(5, 3, 0, config -> config.withLimits(limits));
-        SimClient client = ensemble.open(leader ? ensemble.leader() : ensemble.follower());
+        Ensemble ensemble = Ensemble.started(5, 3, 0, config -> config.withLimits(limits));
+        ScriptedClient client = ensemble.open(leader ? ensemble.leader() : ensemble.follower());
         stall(ensemble, true);
-        List<SimClient.Call> calls = new ArrayList<>();
+        List<ScriptedClient.Call> calls = new ArrayList<>();
         for (int i = 0; i < MANY; i++) {
-            calls.add(client.send(SimClient.create("/n" + i, 0)));
+            calls.add(client.send(ScriptedClient.create("/n" + i, 0)));
         }
         // The server does not read what the client sends.
         client.pinging = false;
@@ -37,7 +37,7 @@ class HeldBackTest {
         assertThat(calls).noneMatch(call -> call.done);
         stall(ensemble, false);
         ensemble.await("all answers", () -> calls.stream().allMatch(call -> call.done));
-        assertThat(calls).allMatch(SimClient.Call::ok);
+        assertThat(calls).allMatch(ScriptedClient.Call::ok);
         long answered = ensemble.now();
         ensemble.await("its end, when it says nothing though it may", () -> client.closed);
         assertThat(client.closeReason).isEqualTo(CloseReason.SESSION_EXPIRED);
@@ -48,10 +48,10 @@ class HeldBackTest {
 
     /** Lets all pings arrive, but no proposals. */
     private static void stall(Ensemble ensemble, boolean begins) {
-        SimNode leader = ensemble.leader();
-        for (SimNode member : ensemble.members()) {
+        SimServer leader = ensemble.leader();
+        for (SimServer member : ensemble.servers()) {
             if (member != leader) {
-                leader.step(new ServerInput.PeerCongestion(member.id(), begins));
+                ensemble.congest(member, begins);
             }
         }
     }

@@ -1,8 +1,10 @@
-package dev.baton.server.statemachine.sim;
+package dev.baton.simulation.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.simulation.process.SimServer;
 import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.zab.ZabConfig;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,46 +16,43 @@ class MemberMonitorTest {
     /** An operator must see a fault after this time. */
     private static final long REPORT_NANOS_MAX = 2 * Ensemble.SECOND + 100 * Ensemble.MILLI;
 
-    private final Ensemble ensemble = new Ensemble(7, 3, 0, MemberMonitorTest::withDefaultTick);
+    private final Ensemble ensemble = Ensemble.started(7, 3, 0, MemberMonitorTest::withDefaultTick);
 
-    MemberMonitorTest() {
-        ensemble.members().forEach(SimNode::start);
-        ensemble.awaitAllServing();
+    private static ServerConfig withDefaultTick(ServerConfig config) {
+        ZabConfig zab = config.ensemble();
+        return config.withEnsemble(
+                ZabConfig.of(zab.self(), zab.membership(), TICK, 10, 5).withElection(zab.election()));
     }
 
-    private static ZabConfig withDefaultTick(ZabConfig config) {
-        return ZabConfig.of(config.self(), config.membership(), TICK, 10, 5).withElection(config.election());
+    private List<String> lost(SimServer by, SimServer member) {
+        return ensemble.events(by, "memberLost[" + member.address() + ", host" + member.address() + ":2888, ");
     }
 
-    private static List<String> lost(SimNode by, SimNode member) {
-        return by.events.startingWith("memberLost[" + member.id() + ", host" + member.id() + ":2888, ");
+    private List<String> returned(SimServer by, SimServer member) {
+        return ensemble.events(by, "memberReturned[" + member.address() + ", ");
     }
 
-    private static List<String> returned(SimNode by, SimNode member) {
-        return by.events.startingWith("memberReturned[" + member.id() + ", ");
-    }
-
-    private static List<String> withoutLeader(SimNode by) {
-        return by.events.startingWith("noLeader[");
+    private List<String> withoutLeader(SimServer by) {
+        return ensemble.events(by, "noLeader[");
     }
 
     @Test
     void idleMembersReportNothing() {
         ensemble.run(5 * Ensemble.SECOND);
-        List<Integer> counts = ensemble.members().stream()
-                .map(member -> member.events.texts().size())
+        List<Integer> counts = ensemble.servers().stream()
+                .map(member -> ensemble.events(member, "").size())
                 .toList();
         ensemble.run(600 * Ensemble.SECOND);
-        assertThat(ensemble.members().stream()
-                        .map(member -> member.events.texts().size()))
+        assertThat(ensemble.servers().stream()
+                        .map(member -> ensemble.events(member, "").size()))
                 .containsExactlyElementsOf(counts);
         assertThat(lost(ensemble.leader(), ensemble.follower())).isEmpty();
     }
 
     @Test
     void theLeaderReportsALostAndAReturnedMemberOnce() {
-        SimNode leader = ensemble.leader();
-        SimNode follower = ensemble.follower();
+        SimServer leader = ensemble.leader();
+        SimServer follower = ensemble.follower();
         follower.crash();
         ensemble.run(REPORT_NANOS_MAX);
         assertThat(lost(leader, follower))
@@ -61,7 +60,7 @@ class MemberMonitorTest {
                 .asString()
                 .contains("connection ended", "Quorum[present=2, voters=3, spare=0]");
         assertThat(leader.view().members())
-                .filteredOn(member -> member.id() == follower.id())
+                .filteredOn(member -> member.id() == follower.address())
                 .singleElement()
                 .matches(member -> member.problem() != null);
 
@@ -80,8 +79,8 @@ class MemberMonitorTest {
 
     @Test
     void bothSidesReportThatTheOtherDoesNotAnswer() {
-        SimNode leader = ensemble.leader();
-        SimNode follower = ensemble.follower();
+        SimServer leader = ensemble.leader();
+        SimServer follower = ensemble.follower();
         ensemble.isolate(follower);
         ensemble.run(REPORT_NANOS_MAX);
         assertThat(lost(leader, follower)).singleElement().asString().contains("no answer", "spare=0");
@@ -95,8 +94,8 @@ class MemberMonitorTest {
 
     @Test
     void theNextLeaderReportsTheLostOne() {
-        SimNode first = ensemble.leader();
-        SimNode follower = ensemble.follower();
+        SimServer first = ensemble.leader();
+        SimServer follower = ensemble.follower();
         first.crash();
         ensemble.run(REPORT_NANOS_MAX);
         assertThat(ensemble.leader()).isNotSameAs(first);
@@ -106,9 +105,9 @@ class MemberMonitorTest {
 
     @Test
     void aMemberWithoutAQuorumReportsWhyEachMinute() {
-        SimNode left = ensemble.leader();
-        SimNode first = ensemble.follower(0);
-        SimNode second = ensemble.follower(1);
+        SimServer left = ensemble.leader();
+        SimServer first = ensemble.follower(0);
+        SimServer second = ensemble.follower(1);
         first.crash();
         second.crash();
         ensemble.run(REPORT_NANOS_MAX);
@@ -116,11 +115,11 @@ class MemberMonitorTest {
         assertThat(lost(left, first)).hasSize(1);
         assertThat(lost(left, second)).hasSize(1);
         // The leader can notice either of them first.
-        assertThat(left.events.startingWith("memberLost[")).last().asString().contains("present=1");
+        assertThat(ensemble.events(left, "memberLost[")).last().asString().contains("present=1");
         assertThat(withoutLeader(left))
                 .singleElement()
                 .asString()
-                .contains("reachable=[], unreachable={" + Math.min(first.id(), second.id()) + "=connection ended");
+                .contains("reachable=[], unreachable={" + Math.min(first.address(), second.address()) + "=connection ended");
 
         ensemble.run(60 * Ensemble.SECOND);
         assertThat(withoutLeader(left)).hasSize(2);
