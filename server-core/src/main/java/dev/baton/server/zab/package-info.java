@@ -63,7 +63,8 @@
  * </table>
  *
  * <p>In the module {@code conformance}, {@code ProcessFaultsIT}, {@code LeaderKillsIT} and {@code SessionFailoverIT}
- * test these faults with real processes. The module {@code simulation} tests them in thousands of schedules.
+ * test these faults with real processes. In the module {@code simulation}, {@code SimulationTest} tests them in
+ * random schedules.
  *
  * <p>The packages below do not depend on this one, except {@code wire}:
  *

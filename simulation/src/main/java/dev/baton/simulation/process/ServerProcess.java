@@ -82,8 +82,7 @@ final class ServerProcess {
                 () -> 0,
                 driver::input,
                 change -> {},
-                new PeerTransport.Blocking(
-                        worker, worker, SimSockets::resolve));
+                new PeerTransport.Blocking(worker, worker, SimSockets::resolve));
     }
 
     private static PeerSettings settings(ZabConfig config, boolean unlistedAllowed) {

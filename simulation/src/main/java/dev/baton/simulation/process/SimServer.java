@@ -524,14 +524,22 @@ public final class SimServer implements SocketOwner, DiskOwner {
         public void ensembleProblem(ZabOutput.Trace.Severity severity, String text) {
             print(text);
             ViolationError.unless(
-                    severity != ZabOutput.Trace.Severity.ERROR || cluster.hasHostileMember(), "ERROR", "member %s reports: %s", number, text);
+                    severity != ZabOutput.Trace.Severity.ERROR || cluster.hasHostileMember(),
+                    "ERROR",
+                    "member %s reports: %s",
+                    number,
+                    text);
         }
     }
 
     /** Checks that this member does not blame another one, unless one is hostile. */
     void checkReason(TransitionReason reason, long peer) {
         ViolationError.unless(
-                reason != TransitionReason.PROTOCOL_VIOLATION || cluster.hasHostileMember(), "ERROR", "member %s blames member %s", number, peer);
+                reason != TransitionReason.PROTOCOL_VIOLATION || cluster.hasHostileMember(),
+                "ERROR",
+                "member %s blames member %s",
+                number,
+                peer);
     }
 
     private void onRole(Role next, long epoch, TransitionReason reason) {

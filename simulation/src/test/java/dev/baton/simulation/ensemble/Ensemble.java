@@ -2,19 +2,14 @@ package dev.baton.simulation.ensemble;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
-import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerInput;
-import dev.baton.server.zab.PeerMessage;
-import java.lang.reflect.Proxy;
-import java.util.Arrays;
-import java.util.Map;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.statemachine.ServerConfig;
+import dev.baton.server.statemachine.ServerEvents;
+import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.statemachine.SessionPolicy;
+import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.server.zab.election.ElectionSettings;
 import dev.baton.simulation.check.HistoryChecker;
@@ -27,13 +22,18 @@ import dev.baton.simulation.process.SimCluster;
 import dev.baton.simulation.process.SimServer;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.session.ConnectRequest;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /** An ensemble that a test controls: the members, the network, the clients and the virtual time. */
 final class Ensemble implements SimCluster {
@@ -71,7 +71,9 @@ final class Ensemble implements SimCluster {
                 .mapToObj(id -> entry(id, id <= voters))
                 .toList();
         historyChecker = new HistoryChecker(
-                context, EnsembleConfig.of(firstMembers, 0).membership().quorum(), id -> member(id).disk());
+                context,
+                EnsembleConfig.of(firstMembers, 0).membership().quorum(),
+                id -> member(id).disk());
         firstMembers.forEach(member -> add(firstMembers));
     }
 

@@ -2,9 +2,9 @@ package dev.baton.simulation.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.simulation.process.SimServer;
 import dev.baton.data.Acl;
 import dev.baton.server.statemachine.ServerLimits;
+import dev.baton.simulation.process.SimServer;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.session.ConnectRequest;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package dev.baton.simulation.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.simulation.process.SimServer;
 import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.statemachine.ServerLimits;
+import dev.baton.simulation.process.SimServer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

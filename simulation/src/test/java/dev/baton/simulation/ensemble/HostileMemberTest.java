@@ -2,13 +2,13 @@ package dev.baton.simulation.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.simulation.process.SimServer;
 import dev.baton.server.statemachine.HostileRecords;
-import dev.baton.simulation.net.Network;
 import dev.baton.server.zab.PeerFeatures;
-import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.log.Zxid;
+import dev.baton.simulation.net.Network;
+import dev.baton.simulation.process.SimServer;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,6 +1,5 @@
 package dev.baton.simulation.ensemble;
 
-import dev.baton.simulation.process.SimServer;
 import dev.baton.server.statemachine.HostileRecords;
 import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.PeerMessage;
@@ -10,12 +9,13 @@ import dev.baton.server.zab.election.Vote;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
+import dev.baton.simulation.net.Network;
+import dev.baton.simulation.process.SimServer;
 import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpKind;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.session.ConnectRequest;
 import java.util.ArrayDeque;
-import dev.baton.simulation.net.Network;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

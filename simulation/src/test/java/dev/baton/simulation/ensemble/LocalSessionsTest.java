@@ -5,10 +5,10 @@ import static dev.baton.server.statemachine.SessionPolicy.Local.NONE;
 import static dev.baton.server.statemachine.SessionPolicy.Local.UPGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.simulation.process.SimServer;
 import dev.baton.data.ErrorCode;
 import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.statemachine.SessionPolicy;
+import dev.baton.simulation.process.SimServer;
 import dev.baton.wire.op.CloseSession;
 import dev.baton.wire.op.Exists;
 import dev.baton.wire.op.Multi;
@@ -26,7 +26,8 @@ class LocalSessionsTest {
     private static final int EPHEMERAL = 1;
 
     private static Ensemble ensemble(SessionPolicy.Local local) {
-        return Ensemble.started(11, 3, 1, config -> config.withSessions(config.sessions().withLocal(local)));
+        return Ensemble.started(
+                11, 3, 1, config -> config.withSessions(config.sessions().withLocal(local)));
     }
 
     private static SimServer home(Ensemble ensemble, boolean leader) {
@@ -111,8 +112,8 @@ class LocalSessionsTest {
         ScriptedClient client = ensemble.open(home(ensemble, leader));
         ScriptedClient.Call first = client.send(ScriptedClient.create("/a", 0));
         ScriptedClient.Call refused = client.send(ScriptedClient.create("/e", EPHEMERAL));
-        ScriptedClient.Call multi =
-                client.send(new Multi.Request(List.of(ScriptedClient.create("/m", 0), ScriptedClient.create("/e", EPHEMERAL))));
+        ScriptedClient.Call multi = client.send(
+                new Multi.Request(List.of(ScriptedClient.create("/m", 0), ScriptedClient.create("/e", EPHEMERAL))));
         ScriptedClient.Call last = client.send(ScriptedClient.create("/b", 0));
         ensemble.await("all answers", () -> last.done);
         assertThat(first.ok()).isTrue();

@@ -2,10 +2,10 @@ package dev.baton.simulation.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.simulation.process.SimServer;
-import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.statemachine.ServerConfig;
+import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.zab.ZabConfig;
+import dev.baton.simulation.process.SimServer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -119,7 +119,8 @@ class MemberMonitorTest {
         assertThat(withoutLeader(left))
                 .singleElement()
                 .asString()
-                .contains("reachable=[], unreachable={" + Math.min(first.address(), second.address()) + "=connection ended");
+                .contains("reachable=[], unreachable={" + Math.min(first.address(), second.address())
+                        + "=connection ended");
 
         ensemble.run(60 * Ensemble.SECOND);
         assertThat(withoutLeader(left)).hasSize(2);

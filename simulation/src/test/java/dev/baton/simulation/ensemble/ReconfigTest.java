@@ -2,11 +2,11 @@ package dev.baton.simulation.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.simulation.process.SimServer;
 import dev.baton.data.ErrorCode;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.statemachine.ServerView;
+import dev.baton.simulation.process.SimServer;
 import dev.baton.wire.op.Exists;
 import dev.baton.wire.op.GetData;
 import dev.baton.wire.op.Reconfig;
@@ -233,10 +233,7 @@ class ReconfigTest {
                     continue;
                 }
                 ScriptedClient client = ensemble.begin(
-                        member,
-                        new ConnectRequest(
-                                0, 0, Ensemble.TIMEOUT_MILLIS, 0, new byte[16], false),
-                        0);
+                        member, new ConnectRequest(0, 0, Ensemble.TIMEOUT_MILLIS, 0, new byte[16], false), 0);
                 ensemble.run(60 * Ensemble.MILLI);
                 if (!client.isConnected() || client.closed) {
                     continue;
@@ -300,7 +297,7 @@ class ReconfigTest {
 
     /**
      * Lets the leader propose three voters: itself, a follower and the fourth member. Neither of the two receives the
-     * proposal. Then the follower ends for good, and the other old voters restart. So they need the fourth member.
+     * proposal. Then the follower ends permanently, and the other old voters restart. So they need the fourth member.
      */
     private static void interruptChangeThatNeeds(Ensemble ensemble, SimServer fourth) {
         ensemble.awaitAllServing();
@@ -364,8 +361,8 @@ class ReconfigTest {
     }
 
     private static void disturb(Ensemble ensemble, Random random) {
-        SimServer member = ensemble.servers()
-                .get(random.nextInt(ensemble.servers().size()));
+        SimServer member =
+                ensemble.servers().get(random.nextInt(ensemble.servers().size()));
         switch (random.nextInt(6)) {
             case 0, 1 -> {
                 if (member.isUp()) {

@@ -2,9 +2,9 @@ package dev.baton.simulation.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.simulation.process.SimServer;
 import dev.baton.data.Acl;
 import dev.baton.server.statemachine.SnapshotPolicy;
+import dev.baton.simulation.process.SimServer;
 import dev.baton.wire.op.Create;
 import org.junit.jupiter.api.Test;
 
