@@ -8,7 +8,6 @@ import dev.baton.client.AuthInfo;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.TlsOptions;
-import dev.baton.client.error.NotConnectedException;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
 import java.io.Console;
@@ -346,9 +345,7 @@ public final class BatonCommand implements AutoCloseable {
         }
         AuthInfo identity = auth();
         client = BatonClient.connect(identity == null ? options : options.withAuth(identity));
-        try {
-            client.awaitConnected(wait);
-        } catch (NotConnectedException e) {
+        if (!client.awaitConnected(wait)) {
             throw new CommandException(
                     ExitCode.NOT_CONNECTED,
                     "No server at " + newServers + " has created a session within " + wait.toMillis() / 1000.0

@@ -42,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,6 +60,9 @@ import org.slf4j.Logger;
 @CheckReturnValue
 @SuppressWarnings("NullAway") // a CompletableFuture<Void> completes with null
 public final class BatonClient extends BlockingOperations implements AutoCloseable {
+    /** The version that matches every version of a znode. */
+    public static final int ANY_VERSION = -1;
+
     private static final Logger LOG = SafeLogger.of(BatonClient.class);
     private static final long CLOSE_MARGIN_MILLIS = 1_000;
     private static final String CONFIG_PATH = "/zookeeper/config";
@@ -78,11 +82,16 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     /** This client and its views for other callers. */
     private final Map<Caller, BatonClient> views;
 
-    private BatonClient(ClientOptions options, SessionDriver driver, @Nullable BatonClient owner, String namespace) {
+    private BatonClient(ClientOptions options, SessionDriver driver) {
+        this(options, driver, null, new RequestSender(driver, options, "", options.operationTimeout()));
+    }
+
+    private BatonClient(
+            ClientOptions options, SessionDriver driver, @Nullable BatonClient owner, RequestSender requests) {
         super(driver);
         this.options = options;
         this.owner = owner == null ? this : owner;
-        requests = new RequestSender(driver, options, namespace);
+        this.requests = requests;
         leaseRenewal = owner == null ? new LeaseRenewal(this) : owner.leaseRenewal;
         views = new EnumMap<>(Caller.class);
         views.put(Caller.USER, this);
@@ -94,7 +103,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         super(other.driver);
         options = other.options;
         owner = other.owner;
-        requests = new RequestSender(other.requests, caller);
+        requests = new RequestSender(other.requests, caller, other.requests.timeout());
         views = other.views;
         leaseRenewal = other.leaseRenewal;
     }
@@ -109,11 +118,21 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     }
 
     /**
+     * Creates a client with options. Returns at once; the client connects in the background.
+     *
+     * @param hosts as in {@link ClientOptions#of(String)}; they replace the servers and the chroot of the options
+     * @param options for example {@code ClientOptions.DEFAULT.withSessionTimeout(timeout)}
+     */
+    public static BatonClient connect(String hosts, ClientOptions options) {
+        return connect(options.withServers(hosts));
+    }
+
+    /**
      * Creates a client. Returns at once; the client connects in the background. Requests wait for the connection, at
      * most until their timeout.
      */
     public static BatonClient connect(ClientOptions options) {
-        return new BatonClient(options, SessionDriver.start(DriverConfigFactory.of(options)), null, "");
+        return new BatonClient(options, SessionDriver.start(DriverConfigFactory.of(options)));
     }
 
     /**
@@ -122,7 +141,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * new session.
      */
     public static BatonClient resume(ClientOptions options, DetachedSession session) {
-        return new BatonClient(options, SessionDriver.start(DriverConfigFactory.of(options), session.take()), null, "");
+        return new BatonClient(options, SessionDriver.start(DriverConfigFactory.of(options), session.take()));
     }
 
     /**
@@ -134,7 +153,25 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      */
     public BatonClient namespace(String path) {
         String below = OptionChecks.path(path).equals(ZnodePath.ROOT) ? "" : path;
-        return new BatonClient(options, driver, owner, requests.namespace() + below).view(requests.caller());
+        return viewWith(new RequestSender(driver, options, requests.namespace() + below, operationTimeout()));
+    }
+
+    /**
+     * Returns a view of this client whose requests end after another time. Recipes and caches use the timeout of the
+     * client that they get. The view shares the session of this client, and closing the view has no effect.
+     *
+     * <pre>{@code
+     * client.withTimeout(Duration.ofMillis(200)).getData("/config");
+     * }</pre>
+     *
+     * @param timeout the time for each request, including the time without a connection; positive, at most a year
+     */
+    public BatonClient withTimeout(Duration timeout) {
+        return viewWith(new RequestSender(requests, Caller.USER, OptionChecks.positive("timeout", timeout)));
+    }
+
+    private BatonClient viewWith(RequestSender sender) {
+        return new BatonClient(options, driver, owner, sender).view(requests.caller());
     }
 
     /** Returns an empty transaction: several operations that the ensemble executes together or not at all. */
@@ -166,49 +203,43 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     /** Deletes a znode, with options. */
     public CompletableFuture<Void> deleteAsync(String path, DeleteOptions options) {
         if (options.hasChildren()) {
-            return inSteps(view -> new RecursiveDelete(view, path, options.timeout()).run());
+            return inSteps(view -> new RecursiveDelete(view, path).run());
         }
-        return requests.call(
-                path, options.timeout(), at -> new Delete.Request(at, options.version()), (body, zxid) -> NOTHING);
+        return requests.call(path, at -> new Delete.Request(at, options.version()), (body, zxid) -> NOTHING);
     }
 
     /** Returns the stat of a znode, as {@link #exists(String)} does, without waiting. */
     public CompletableFuture<Optional<Stat>> existsAsync(String path) {
-        return existsAsync(path, ReadOptions.DEFAULT);
+        return existsAsync(path, null);
     }
 
-    /** Returns the stat of a znode, with options. */
-    public CompletableFuture<Optional<Stat>> existsAsync(String path, ReadOptions options) {
-        WatchUpdate watch = requests.watch(WatchUpdate.Kind.EXISTS, options.watcher());
+    /** Returns the stat of a znode, and sets a watch. */
+    public CompletableFuture<Optional<Stat>> existsAsync(String path, @Nullable Watcher watcher) {
+        WatchUpdate watch = requests.watch(WatchUpdate.Kind.EXISTS, watcher);
         return requests.call(
-                path,
-                options.timeout(),
-                at -> new Exists.Request(at, watch != null),
-                watch,
-                (body, zxid) -> ResponseMapper.exists(body));
+                path, at -> new Exists.Request(at, watch != null), watch, (body, zxid) -> ResponseMapper.exists(body));
     }
 
     /** Reads the data and the stat of a znode, as {@link #getData(String)} does, without waiting. */
     public CompletableFuture<NodeData> getDataAsync(String path) {
-        return getDataAsync(path, ReadOptions.DEFAULT);
+        return getDataAsync(path, null);
     }
 
-    /** Reads the data and the stat of a znode, with options. */
-    public CompletableFuture<NodeData> getDataAsync(String path, ReadOptions options) {
-        return requests.readData(requests.chroot().toServer(OptionChecks.path(path)), path, options);
+    /** Reads the data and the stat of a znode, and sets a watch. */
+    public CompletableFuture<NodeData> getDataAsync(String path, @Nullable Watcher watcher) {
+        return requests.readData(requests.chroot().toServer(OptionChecks.path(path)), path, watcher);
     }
 
     /** Returns the names of a znode's children, as {@link #getChildren(String)} does, without waiting. */
     public CompletableFuture<NodeChildren> getChildrenAsync(String path) {
-        return getChildrenAsync(path, ReadOptions.DEFAULT);
+        return getChildrenAsync(path, null);
     }
 
-    /** Returns the names of a znode's children, with options. */
-    public CompletableFuture<NodeChildren> getChildrenAsync(String path, ReadOptions options) {
-        WatchUpdate watch = requests.watch(WatchUpdate.Kind.CHILDREN, options.watcher());
+    /** Returns the names of a znode's children, and sets a watch. */
+    public CompletableFuture<NodeChildren> getChildrenAsync(String path, @Nullable Watcher watcher) {
+        WatchUpdate watch = requests.watch(WatchUpdate.Kind.CHILDREN, watcher);
         return requests.call(
                 path,
-                options.timeout(),
                 at -> new GetChildren2.Request(at, watch != null),
                 watch,
                 (body, zxid) -> ResponseMapper.children(body));
@@ -216,39 +247,30 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
 
     /** Replaces the data of a znode, as {@link #setData(String, byte[])} does, without waiting. */
     public CompletableFuture<Stat> setDataAsync(String path, byte @Nullable [] data) {
-        return setDataAsync(path, data, WriteOptions.DEFAULT);
+        return setDataAsync(path, data, ANY_VERSION);
     }
 
-    /** Replaces the data of a znode, with options. */
-    public CompletableFuture<Stat> setDataAsync(String path, byte @Nullable [] data, WriteOptions options) {
+    /** Replaces the data of a znode if it has a version. */
+    public CompletableFuture<Stat> setDataAsync(String path, byte @Nullable [] data, int version) {
         return requests.call(
-                path,
-                options.timeout(),
-                at -> new SetData.Request(at, data, options.version()),
-                (body, zxid) -> ResponseMapper.setData(body));
+                path, at -> new SetData.Request(at, data, version), (body, zxid) -> ResponseMapper.setData(body));
     }
 
     /** Reads the ACL of a znode, as {@link #getAcl(String)} does, without waiting. */
     public CompletableFuture<NodeAcl> getAclAsync(String path) {
-        return getAclAsync(path, options.operationTimeout());
-    }
-
-    /** Reads the ACL of a znode, with a timeout for this request. */
-    public CompletableFuture<NodeAcl> getAclAsync(String path, Duration timeout) {
-        return requests.call(path, timeout, at -> new GetAcl.Request(at), (body, zxid) -> ResponseMapper.acl(body));
+        return requests.call(path, at -> new GetAcl.Request(at), (body, zxid) -> ResponseMapper.acl(body));
     }
 
     /** Replaces the ACL of a znode, as {@link #setAcl(String, List)} does, without waiting. */
     public CompletableFuture<Stat> setAclAsync(String path, List<Acl> acl) {
-        return setAclAsync(path, acl, WriteOptions.DEFAULT);
+        return setAclAsync(path, acl, ANY_VERSION);
     }
 
-    /** Replaces the ACL of a znode, with options. */
-    public CompletableFuture<Stat> setAclAsync(String path, List<Acl> acl, WriteOptions options) {
+    /** Replaces the ACL of a znode if the ACL has a version. */
+    public CompletableFuture<Stat> setAclAsync(String path, List<Acl> acl, int version) {
         return requests.call(
                 path,
-                options.timeout(),
-                at -> new SetAcl.Request(at, OptionChecks.acl(acl), options.version()),
+                at -> new SetAcl.Request(at, OptionChecks.acl(acl), version),
                 (body, zxid) -> ResponseMapper.setAcl(body));
     }
 
@@ -257,24 +279,13 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * waiting.
      */
     public CompletableFuture<Void> syncAsync(String path) {
-        return syncAsync(path, options.operationTimeout());
-    }
-
-    /** Waits until the connected server has applied all committed transactions, with a timeout for this request. */
-    public CompletableFuture<Void> syncAsync(String path, Duration timeout) {
-        return requests.call(path, timeout, at -> new Sync.Request(at), (body, zxid) -> NOTHING);
+        return requests.call(path, at -> new Sync.Request(at), (body, zxid) -> NOTHING);
     }
 
     /** Executes several reads in one request, as {@link #multiRead(ReadBatch)} does, without waiting. */
     public CompletableFuture<List<ReadResult>> multiReadAsync(ReadBatch reads) {
-        return multiReadAsync(reads, options.operationTimeout());
-    }
-
-    /** Executes several reads in one request, with a timeout for this request. */
-    public CompletableFuture<List<ReadResult>> multiReadAsync(ReadBatch reads, Duration timeout) {
         return requests.call(
                 RequestMapper.multiRead(reads, requests.chroot()),
-                timeout,
                 (body, zxid) -> ResponseMapper.multiRead(body, zxid, reads));
     }
 
@@ -283,13 +294,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * {@link #addWatch(String, AddWatchMode, Watcher)} does, without waiting.
      */
     public CompletableFuture<ListenerRegistration> addWatchAsync(String path, AddWatchMode mode, Watcher watcher) {
-        return addWatchAsync(path, mode, watcher, options.operationTimeout());
-    }
-
-    /** Registers a watcher that receives each further event of a znode, with a timeout for this request. */
-    public CompletableFuture<ListenerRegistration> addWatchAsync(
-            String path, AddWatchMode mode, Watcher watcher, Duration timeout) {
-        return PersistentWatch.addAsync(this, path, mode, watcher, timeout);
+        return PersistentWatch.addAsync(this, path, mode, watcher);
     }
 
     /**
@@ -297,14 +302,8 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * does, without waiting.
      */
     public CompletableFuture<Void> removeWatchesAsync(String path, WatcherType type) {
-        return removeWatchesAsync(path, type, options.operationTimeout());
-    }
-
-    /** Removes all watches of this type that this client has on a path, with a timeout for this request. */
-    public CompletableFuture<Void> removeWatchesAsync(String path, WatcherType type, Duration timeout) {
         return requests.call(
                 path,
-                timeout,
                 at -> new RemoveWatches.Request(at, type.code()),
                 WatchUpdate.removeAll(type),
                 (body, zxid) -> NOTHING);
@@ -314,15 +313,8 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * Removes one watcher from a path, as {@link #removeWatcher(String, WatcherType, Watcher)} does, without waiting.
      */
     public CompletableFuture<Void> removeWatcherAsync(String path, WatcherType type, Watcher watcher) {
-        return removeWatcherAsync(path, type, watcher, options.operationTimeout());
-    }
-
-    /** Removes one watcher from a path, with a timeout for this request. */
-    public CompletableFuture<Void> removeWatcherAsync(
-            String path, WatcherType type, Watcher watcher, Duration timeout) {
         return requests.call(
                 path,
-                timeout,
                 at -> new RemoveWatches.Request(at, type.code()),
                 WatchUpdate.removeOne(type, requests.scoped(watcher)),
                 (body, zxid) -> NOTHING);
@@ -333,40 +325,23 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * does, without waiting.
      */
     public CompletableFuture<Boolean> checkWatchesAsync(String path, WatcherType type) {
-        return checkWatchesAsync(path, type, options.operationTimeout());
-    }
-
-    /** Returns whether the server has a watch of this type on a path, with a timeout for this request. */
-    public CompletableFuture<Boolean> checkWatchesAsync(String path, WatcherType type, Duration timeout) {
-        return requests.checkWatches(path, type, timeout);
+        return requests.checkWatches(path, type);
     }
 
     /**
      * Returns the paths of this session's ephemeral znodes, as {@link #getEphemerals(String)} does, without waiting.
      */
     public CompletableFuture<List<String>> getEphemeralsAsync(String prefix) {
-        return getEphemeralsAsync(prefix, options.operationTimeout());
-    }
-
-    /** Returns the paths of this session's ephemeral znodes, with a timeout for this request. */
-    public CompletableFuture<List<String>> getEphemeralsAsync(String prefix, Duration timeout) {
         return requests.call(
                 prefix,
-                timeout,
                 at -> new GetEphemerals.Request(at),
                 (body, zxid) -> ResponseMapper.ephemerals(body, requests.chroot()));
     }
 
     /** Returns the number of a znode's descendants, as {@link #countDescendants(String)} does, without waiting. */
     public CompletableFuture<Integer> countDescendantsAsync(String path) {
-        return countDescendantsAsync(path, options.operationTimeout());
-    }
-
-    /** Returns the number of a znode's descendants, with a timeout for this request. */
-    public CompletableFuture<Integer> countDescendantsAsync(String path, Duration timeout) {
         return requests.call(
                 path,
-                timeout,
                 at -> new GetAllChildrenNumber.Request(at),
                 (body, zxid) -> ResponseMapper.cast(GetAllChildrenNumber.Response.class, body)
                         .totalNumber());
@@ -377,14 +352,8 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * waiting.
      */
     public CompletableFuture<List<ClientInfo>> whoAmIAsync() {
-        return whoAmIAsync(options.operationTimeout());
-    }
-
-    /** Returns the identities that the server has authenticated on this connection, with a timeout for this request. */
-    public CompletableFuture<List<ClientInfo>> whoAmIAsync(Duration timeout) {
         return requests.call(
                 new WhoAmI.Request(),
-                timeout,
                 (body, zxid) -> ResponseMapper.cast(WhoAmI.Response.class, body).clientInfo());
     }
 
@@ -393,32 +362,22 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * waiting.
      */
     public CompletableFuture<Void> addAuthAsync(AuthInfo auth) {
-        return addAuthAsync(auth, options.operationTimeout());
-    }
-
-    /** Sends credentials to the server now, and after each reconnection, with a timeout for this request. */
-    public CompletableFuture<Void> addAuthAsync(AuthInfo auth, Duration timeout) {
-        return requests.call(new Auth.Request(0, auth.scheme(), auth.credentials()), timeout, (body, zxid) -> NOTHING);
+        return requests.call(new Auth.Request(0, auth.scheme(), auth.credentials()), (body, zxid) -> NOTHING);
     }
 
     /** Reads the configuration of the ensemble, as {@link #getConfig()} does, without waiting. */
     public CompletableFuture<NodeData> getConfigAsync() {
-        return getConfigAsync(ReadOptions.DEFAULT);
+        return getConfigAsync(null);
     }
 
-    /** Reads the configuration of the ensemble, with options. */
-    public CompletableFuture<NodeData> getConfigAsync(ReadOptions options) {
-        return requests.readData(CONFIG_PATH, CONFIG_PATH, options);
+    /** Reads the configuration of the ensemble, and sets a watch. */
+    public CompletableFuture<NodeData> getConfigAsync(@Nullable Watcher watcher) {
+        return requests.readData(CONFIG_PATH, CONFIG_PATH, watcher);
     }
 
     /** Changes the members of the ensemble, as {@link #reconfig(Reconfiguration)} does, without waiting. */
     public CompletableFuture<NodeData> reconfigAsync(Reconfiguration change) {
-        return reconfigAsync(change, options.operationTimeout());
-    }
-
-    /** Changes the members of the ensemble, with a timeout for this request. */
-    public CompletableFuture<NodeData> reconfigAsync(Reconfiguration change, Duration timeout) {
-        return requests.call(RequestMapper.reconfig(change), timeout, (body, zxid) -> ResponseMapper.data(body));
+        return requests.call(RequestMapper.reconfig(change), (body, zxid) -> ResponseMapper.data(body));
     }
 
     /** Starts an operation of several requests. Only its result needs the callback thread. */
@@ -448,11 +407,9 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         return Duration.ofNanos(driver.timeoutNanos());
     }
 
-    /**
-     * Returns the timeout of operations that are called without one, see {@link ClientOptions#withOperationTimeout}.
-     */
+    /** Returns the timeout of each request, see {@link ClientOptions#withOperationTimeout} and {@link #withTimeout}. */
     public Duration operationTimeout() {
-        return options.operationTimeout();
+        return requests.timeout();
     }
 
     /** Returns the highest zxid that this client has seen in its session, or 0. */
@@ -497,14 +454,29 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     }
 
     /**
-     * Waits until the client is connected, that is, has a session on a server. Returns at once if it is.
+     * Waits until the client is connected, that is, has a session on a server. Returns at once if it is, and if the
+     * client is closed or the server refused its credentials.
      *
-     * @throws dev.baton.client.error.NotConnectedException if the client is not connected when the time is over. It
-     *     comes at once if the client is closed or the server refused its credentials
+     * @return whether the client is connected. If not, {@link #diagnostics()} shows why
      */
-    public void awaitConnected(Duration timeout) throws InterruptedException {
+    public boolean awaitConnected(Duration timeout) throws InterruptedException {
         refuseOnCallbackThread();
-        ConnectionWaiter.await(this, timeout);
+        OptionChecks.positive("timeout", timeout);
+        CompletableFuture<Boolean> connected = new CompletableFuture<>();
+        Consumer<ConnectionState> decide = state -> {
+            if (state.isConnected() || state.isFinal()) {
+                connected.complete(state.isConnected());
+            }
+        };
+        // on the event loop, so that a slow callback of the application does not delay the result
+        try (ListenerRegistration unused = addRecipeListener(change -> decide.accept(change.current()))) {
+            decide.accept(state());
+            return connected.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause());
+        }
     }
 
     /** Returns the last events of this client, for logs and support. This also works after closing. */
@@ -522,7 +494,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * until then.
      *
      * <p>The future never fails. It completes after the futures of all requests, shortly after the close timeout at the
-     * latest if no callback blocks. On a namespace, this method does nothing.
+     * latest if no callback blocks. On a view, this method does nothing.
      */
     public CompletableFuture<Void> closeAsync() {
         if (owner != this) {
@@ -537,7 +509,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      *
      * <p>Requests that were sent before still receive their replies. Other requests fail with
      * {@code ClientClosedException}. The future fails with the same exception if the client was closed before or has no
-     * session. On a namespace, this method throws an {@link IllegalStateException}.
+     * session. On a view, this method throws an {@link IllegalStateException}.
      *
      * <p>The client does not release the locks and leaderships of its recipes. An ephemeral znode that waits for a
      * lock, an election or a semaphore blocks all participants behind it while the session lives. So first cancel
@@ -546,7 +518,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      */
     public CompletableFuture<DetachedSession> detachSessionAsync() {
         if (owner != this) {
-            throw new IllegalStateException("the session of a namespace belongs to the client it is of");
+            throw new IllegalStateException("the session belongs to the client, not to one of its views");
         }
         CompletableFuture<DetachedSession> result = new CompletableFuture<>();
         driver.handOverAsync().whenComplete((ticket, error) -> {

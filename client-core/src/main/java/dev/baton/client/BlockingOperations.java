@@ -38,12 +38,12 @@ abstract sealed class BlockingOperations extends LibraryOperations permits Baton
      * {@code NodeExistsException} if the znode exists.
      */
     public CreateResult create(String path, byte @Nullable [] data) throws InterruptedException {
-        return await(client().createAsync(path, data), null);
+        return await(client().createAsync(path, data));
     }
 
     /** Does the same as {@link #create(String, byte[])}, with options. */
     public CreateResult create(String path, byte @Nullable [] data, CreateOptions options) throws InterruptedException {
-        return await(client().createAsync(path, data, options), options.timeout());
+        return await(client().createAsync(path, data, options));
     }
 
     /**
@@ -51,32 +51,35 @@ abstract sealed class BlockingOperations extends LibraryOperations permits Baton
      * children.
      */
     public void delete(String path) throws InterruptedException {
-        await(client().deleteAsync(path), null);
+        await(client().deleteAsync(path));
     }
 
     /** Does the same as {@link #delete(String)}, with options. */
     public void delete(String path, DeleteOptions options) throws InterruptedException {
-        await(client().deleteAsync(path, options), options.timeout());
+        await(client().deleteAsync(path, options));
     }
 
     /** Returns the stat of a znode, or empty if the znode does not exist. */
     public Optional<Stat> exists(String path) throws InterruptedException {
-        return await(client().existsAsync(path), null);
+        return await(client().existsAsync(path));
     }
 
-    /** Does the same as {@link #exists(String)}, with options. */
-    public Optional<Stat> exists(String path, ReadOptions options) throws InterruptedException {
-        return await(client().existsAsync(path, options), options.timeout());
+    /**
+     * Does the same as {@link #exists(String)}, and sets a watcher that receives the next change, once. Unlike the other
+     * reads, this one also sets the watch if the znode does not exist.
+     */
+    public Optional<Stat> exists(String path, @Nullable Watcher watcher) throws InterruptedException {
+        return await(client().existsAsync(path, watcher));
     }
 
     /** Reads the data and the stat of a znode. Throws {@code NoNodeException} if it does not exist. */
     public NodeData getData(String path) throws InterruptedException {
-        return await(client().getDataAsync(path), null);
+        return await(client().getDataAsync(path));
     }
 
-    /** Does the same as {@link #getData(String)}, with options. */
-    public NodeData getData(String path, ReadOptions options) throws InterruptedException {
-        return await(client().getDataAsync(path, options), options.timeout());
+    /** Does the same as {@link #getData(String)}, and sets a watcher that receives the next change, once. */
+    public NodeData getData(String path, @Nullable Watcher watcher) throws InterruptedException {
+        return await(client().getDataAsync(path, watcher));
     }
 
     /**
@@ -84,12 +87,12 @@ abstract sealed class BlockingOperations extends LibraryOperations permits Baton
      * {@code NoNodeException} if the znode does not exist.
      */
     public NodeChildren getChildren(String path) throws InterruptedException {
-        return await(client().getChildrenAsync(path), null);
+        return await(client().getChildrenAsync(path));
     }
 
-    /** Does the same as {@link #getChildren(String)}, with options. */
-    public NodeChildren getChildren(String path, ReadOptions options) throws InterruptedException {
-        return await(client().getChildrenAsync(path, options), options.timeout());
+    /** Does the same as {@link #getChildren(String)}, and sets a watcher that receives the next change, once. */
+    public NodeChildren getChildren(String path, @Nullable Watcher watcher) throws InterruptedException {
+        return await(client().getChildrenAsync(path, watcher));
     }
 
     /**
@@ -97,22 +100,17 @@ abstract sealed class BlockingOperations extends LibraryOperations permits Baton
      * exist.
      */
     public Stat setData(String path, byte @Nullable [] data) throws InterruptedException {
-        return await(client().setDataAsync(path, data), null);
+        return await(client().setDataAsync(path, data));
     }
 
-    /** Does the same as {@link #setData(String, byte[])}, with options. */
-    public Stat setData(String path, byte @Nullable [] data, WriteOptions options) throws InterruptedException {
-        return await(client().setDataAsync(path, data, options), options.timeout());
+    /** Replaces the data only if they have this version. Otherwise it throws {@code BadVersionException}. */
+    public Stat setData(String path, byte @Nullable [] data, int version) throws InterruptedException {
+        return await(client().setDataAsync(path, data, version));
     }
 
     /** Reads the ACL of a znode. Throws {@code NoNodeException} if it does not exist. */
     public NodeAcl getAcl(String path) throws InterruptedException {
-        return await(client().getAclAsync(path), null);
-    }
-
-    /** Does the same as {@link #getAcl(String)}, with a timeout for this request. */
-    public NodeAcl getAcl(String path, Duration timeout) throws InterruptedException {
-        return await(client().getAclAsync(path, timeout), timeout);
+        return await(client().getAclAsync(path));
     }
 
     /**
@@ -120,12 +118,12 @@ abstract sealed class BlockingOperations extends LibraryOperations permits Baton
      * {@code InvalidAclException} if the server does not accept the ACL.
      */
     public Stat setAcl(String path, List<Acl> acl) throws InterruptedException {
-        return await(client().setAclAsync(path, acl), null);
+        return await(client().setAclAsync(path, acl));
     }
 
-    /** Does the same as {@link #setAcl(String, List)}, with options. */
-    public Stat setAcl(String path, List<Acl> acl, WriteOptions options) throws InterruptedException {
-        return await(client().setAclAsync(path, acl, options), options.timeout());
+    /** Replaces the ACL only if it has this version. Otherwise it throws {@code BadVersionException}. */
+    public Stat setAcl(String path, List<Acl> acl, int version) throws InterruptedException {
+        return await(client().setAclAsync(path, acl, version));
     }
 
     /**
@@ -133,12 +131,7 @@ abstract sealed class BlockingOperations extends LibraryOperations permits Baton
      * of this client are then at least as new.
      */
     public void sync(String path) throws InterruptedException {
-        await(client().syncAsync(path), null);
-    }
-
-    /** Does the same as {@link #sync(String)}, with a timeout for this request. */
-    public void sync(String path, Duration timeout) throws InterruptedException {
-        await(client().syncAsync(path, timeout), timeout);
+        await(client().syncAsync(path));
     }
 
     /**
@@ -146,12 +139,7 @@ abstract sealed class BlockingOperations extends LibraryOperations permits Baton
      * the reads.
      */
     public List<ReadResult> multiRead(ReadBatch reads) throws InterruptedException {
-        return await(client().multiReadAsync(reads), null);
-    }
-
-    /** Does the same as {@link #multiRead(ReadBatch)}, with a timeout for this request. */
-    public List<ReadResult> multiRead(ReadBatch reads, Duration timeout) throws InterruptedException {
-        return await(client().multiReadAsync(reads, timeout), timeout);
+        return await(client().multiReadAsync(reads));
     }
 
     /**
@@ -159,13 +147,7 @@ abstract sealed class BlockingOperations extends LibraryOperations permits Baton
      * watch after a reconnection. The watch ends when the registration is closed or the session is lost.
      */
     public ListenerRegistration addWatch(String path, AddWatchMode mode, Watcher watcher) throws InterruptedException {
-        return await(client().addWatchAsync(path, mode, watcher), null);
-    }
-
-    /** Does the same as {@link #addWatch(String, AddWatchMode, Watcher)}, with a timeout for this request. */
-    public ListenerRegistration addWatch(String path, AddWatchMode mode, Watcher watcher, Duration timeout)
-            throws InterruptedException {
-        return await(client().addWatchAsync(path, mode, watcher, timeout), timeout);
+        return await(client().addWatchAsync(path, mode, watcher));
     }
 
     /**
@@ -173,12 +155,7 @@ abstract sealed class BlockingOperations extends LibraryOperations permits Baton
      * {@code REMOVED} type. Throws {@code NoWatcherException} if there is none.
      */
     public void removeWatches(String path, WatcherType type) throws InterruptedException {
-        await(client().removeWatchesAsync(path, type), null);
-    }
-
-    /** Does the same as {@link #removeWatches(String, WatcherType)}, with a timeout for this request. */
-    public void removeWatches(String path, WatcherType type, Duration timeout) throws InterruptedException {
-        await(client().removeWatchesAsync(path, type, timeout), timeout);
+        await(client().removeWatchesAsync(path, type));
     }
 
     /**
@@ -186,83 +163,47 @@ abstract sealed class BlockingOperations extends LibraryOperations permits Baton
      * {@code NoWatcherException} if the watcher is not registered.
      */
     public void removeWatcher(String path, WatcherType type, Watcher watcher) throws InterruptedException {
-        await(client().removeWatcherAsync(path, type, watcher), null);
-    }
-
-    /** Does the same as {@link #removeWatcher(String, WatcherType, Watcher)}, with a timeout for this request. */
-    public void removeWatcher(String path, WatcherType type, Watcher watcher, Duration timeout)
-            throws InterruptedException {
-        await(client().removeWatcherAsync(path, type, watcher, timeout), timeout);
+        await(client().removeWatcherAsync(path, type, watcher));
     }
 
     /** Returns whether the server has a watch of this type on a path for this client. */
     public boolean checkWatches(String path, WatcherType type) throws InterruptedException {
-        return await(client().checkWatchesAsync(path, type), null);
-    }
-
-    /** Does the same as {@link #checkWatches(String, WatcherType)}, with a timeout for this request. */
-    public boolean checkWatches(String path, WatcherType type, Duration timeout) throws InterruptedException {
-        return await(client().checkWatchesAsync(path, type, timeout), timeout);
+        return await(client().checkWatchesAsync(path, type));
     }
 
     /** Returns the paths of this session's ephemeral znodes that start with a prefix, in no particular order. */
     public List<String> getEphemerals(String prefix) throws InterruptedException {
-        return await(client().getEphemeralsAsync(prefix), null);
-    }
-
-    /** Does the same as {@link #getEphemerals(String)}, with a timeout for this request. */
-    public List<String> getEphemerals(String prefix, Duration timeout) throws InterruptedException {
-        return await(client().getEphemeralsAsync(prefix, timeout), timeout);
+        return await(client().getEphemeralsAsync(prefix));
     }
 
     /** Returns the number of a znode's descendants. Throws {@code NoNodeException} if the znode does not exist. */
     public int countDescendants(String path) throws InterruptedException {
-        return await(client().countDescendantsAsync(path), null);
-    }
-
-    /** Does the same as {@link #countDescendants(String)}, with a timeout for this request. */
-    public int countDescendants(String path, Duration timeout) throws InterruptedException {
-        return await(client().countDescendantsAsync(path, timeout), timeout);
+        return await(client().countDescendantsAsync(path));
     }
 
     /** Returns the identities that the server has authenticated on this connection. */
     public List<ClientInfo> whoAmI() throws InterruptedException {
-        return await(client().whoAmIAsync(), null);
-    }
-
-    /** Does the same as {@link #whoAmI()}, with a timeout for this request. */
-    public List<ClientInfo> whoAmI(Duration timeout) throws InterruptedException {
-        return await(client().whoAmIAsync(timeout), timeout);
+        return await(client().whoAmIAsync());
     }
 
     /** Sends credentials to the server now, and after each reconnection. */
     public void addAuth(AuthInfo auth) throws InterruptedException {
-        await(client().addAuthAsync(auth), null);
-    }
-
-    /** Does the same as {@link #addAuth(AuthInfo)}, with a timeout for this request. */
-    public void addAuth(AuthInfo auth, Duration timeout) throws InterruptedException {
-        await(client().addAuthAsync(auth, timeout), timeout);
+        await(client().addAuthAsync(auth));
     }
 
     /** Reads the configuration of the ensemble: the znode {@code /zookeeper/config}, whatever the chroot. */
     public NodeData getConfig() throws InterruptedException {
-        return await(client().getConfigAsync(), null);
+        return await(client().getConfigAsync());
     }
 
-    /** Does the same as {@link #getConfig()}, with options. */
-    public NodeData getConfig(ReadOptions options) throws InterruptedException {
-        return await(client().getConfigAsync(options), options.timeout());
+    /** Does the same as {@link #getConfig()}, and sets a watcher that receives the next change, once. */
+    public NodeData getConfig(@Nullable Watcher watcher) throws InterruptedException {
+        return await(client().getConfigAsync(watcher));
     }
 
     /** Changes the members of the ensemble and returns the new configuration. */
     public NodeData reconfig(Reconfiguration change) throws InterruptedException {
-        return await(client().reconfigAsync(change), null);
-    }
-
-    /** Does the same as {@link #reconfig(Reconfiguration)}, with a timeout for this request. */
-    public NodeData reconfig(Reconfiguration change, Duration timeout) throws InterruptedException {
-        return await(client().reconfigAsync(change, timeout), timeout);
+        return await(client().reconfigAsync(change));
     }
 
     /** Returns a view whose futures need no callback thread. The check comes before anything is sent. */
@@ -276,12 +217,14 @@ abstract sealed class BlockingOperations extends LibraryOperations permits Baton
      * Waits for a future that completes on the event loop, then until the watchers have received the events that the
      * result reflects. It does not wait for a watcher that blocks for longer than the timeout of the call, or that has
      * delayed another call for so long.
-     *
-     * @param timeout null for the client's operation timeout
      */
-    <T> T await(CompletableFuture<T> future, @Nullable Duration timeout) throws InterruptedException {
-        long deadlineNanos =
-                System.nanoTime() + (timeout == null ? ((BatonClient) this).operationTimeout() : timeout).toNanos();
+    <T> T await(CompletableFuture<T> future) throws InterruptedException {
+        return await(future, ((BatonClient) this).operationTimeout());
+    }
+
+    /** Does the same with another limit for the wait for watchers. */
+    <T> T await(CompletableFuture<T> future, Duration timeout) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         T result;
         try {
             result = future.get();

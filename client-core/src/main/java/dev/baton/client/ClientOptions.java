@@ -17,6 +17,9 @@ public final class ClientOptions {
     private static final Duration MILLI = Duration.ofMillis(1);
     private static final Duration DAY = Duration.ofDays(1);
 
+    /** The default options. Their server is {@code localhost:2181}, see {@link BatonClient#connect(String, ClientOptions)}. */
+    public static final ClientOptions DEFAULT = of("localhost:2181");
+
     private final Values values;
 
     private ClientOptions(Values values) {
@@ -66,7 +69,7 @@ public final class ClientOptions {
         return with(v -> v.connectTimeout = timeout);
     }
 
-    /** Sets the timeout of requests without a separate one. Default is 15 s. */
+    /** Sets the timeout of each request; {@link BatonClient#withTimeout} changes it for a view. Default is 15 s. */
     public ClientOptions withOperationTimeout(Duration timeout) {
         OptionChecks.between("operationTimeout", timeout, MILLI, DAY);
         return with(v -> v.operationTimeout = timeout);
@@ -197,7 +200,7 @@ public final class ClientOptions {
         return values.connectTimeout;
     }
 
-    /** Returns the timeout of requests without a separate one. */
+    /** Returns the timeout of each request. */
     public Duration operationTimeout() {
         return values.operationTimeout;
     }
@@ -287,6 +290,14 @@ public final class ClientOptions {
         return values.connect.servers();
     }
 
+    ClientOptions withServers(String connectString) {
+        return with(v -> {
+            v.connect = ConnectString.parse(connectString);
+            v.connectText = connectString;
+            v.hostProvider = null;
+        });
+    }
+
     private ClientOptions with(Consumer<Values> change) {
         Values copy = new Values(values);
         change.accept(copy);
@@ -303,8 +314,8 @@ public final class ClientOptions {
 
     /** The values. They do not change after an instance of the enclosing class has them. */
     private static final class Values {
-        final ConnectString connect;
-        final String connectText;
+        ConnectString connect;
+        String connectText;
         Duration sessionTimeout = Duration.ofSeconds(20);
         Duration connectTimeout = Duration.ofSeconds(5);
         Duration operationTimeout = Duration.ofSeconds(15);

@@ -94,7 +94,7 @@ public record ConsistencyToken(long zxid) {
                     true,
                     "no reply, or a callback blocks the callback thread of " + client);
         }
-        return client.await(answer, null);
+        return client.await(answer);
     }
 
     /** Reads the newest data, as {@link #readLinearizable} does, without waiting. */

@@ -36,7 +36,6 @@ public final class CreateOptions {
         private boolean parents;
         private boolean overwrite;
         private @Nullable String protectedId;
-        private @Nullable Duration timeout;
     }
 
     private CreateOptions with(Consumer<Values> change) {
@@ -47,7 +46,6 @@ public final class CreateOptions {
         copy.parents = values.parents;
         copy.overwrite = values.overwrite;
         copy.protectedId = values.protectedId;
-        copy.timeout = values.timeout;
         change.accept(copy);
         return new CreateOptions(copy);
     }
@@ -98,12 +96,6 @@ public final class CreateOptions {
         return with(v -> v.protectedId = UUID.randomUUID().toString());
     }
 
-    /** Sets the time for each request; default is the client's operation timeout. */
-    public CreateOptions withTimeout(Duration timeout) {
-        OptionChecks.timeout(timeout);
-        return with(v -> v.timeout = timeout);
-    }
-
     /** Returns the kind of the znode. */
     public CreateMode mode() {
         return values.mode;
@@ -117,11 +109,6 @@ public final class CreateOptions {
     /** Returns the time to live, or null. */
     public @Nullable Duration ttl() {
         return values.ttl;
-    }
-
-    /** Returns the time for each request, or null for the client's operation timeout. */
-    public @Nullable Duration timeout() {
-        return values.timeout;
     }
 
     boolean hasParents() {
@@ -157,6 +144,6 @@ public final class CreateOptions {
     @Override
     public String toString() {
         return "CreateOptions[mode=" + values.mode + ", acl=" + values.acl + ", ttl=" + values.ttl + ", parents="
-                + values.parents + ", overwrite=" + values.overwrite + ", timeout=" + values.timeout + "]";
+                + values.parents + ", overwrite=" + values.overwrite + "]";
     }
 }

@@ -25,17 +25,16 @@ final class CreateOrSetData {
     }
 
     CompletableFuture<CreateResult> run() {
-        client.setDataAsync(path, data, new WriteOptions(WriteOptions.ANY_VERSION, creation.timeout()))
-                .whenComplete((stat, error) -> {
-                    if (error == null) {
-                        done.complete(new CreateResult(path, stat));
-                    } else if (error instanceof NoNodeException && rounds < ROUNDS_MAX) {
-                        rounds++;
-                        create();
-                    } else {
-                        done.completeExceptionally(error);
-                    }
-                });
+        client.setDataAsync(path, data).whenComplete((stat, error) -> {
+            if (error == null) {
+                done.complete(new CreateResult(path, stat));
+            } else if (error instanceof NoNodeException && rounds < ROUNDS_MAX) {
+                rounds++;
+                create();
+            } else {
+                done.completeExceptionally(error);
+            }
+        });
         return done;
     }
 

@@ -5,19 +5,12 @@ import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Checks arguments. The exceptions have the wrong value and the allowed range. */
 final class OptionChecks {
     private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
 
     private OptionChecks() {}
-
-    static void timeout(@Nullable Duration timeout) {
-        if (timeout != null) {
-            positive("timeout", timeout);
-        }
-    }
 
     static Duration positive(String name, Duration value) {
         return between(name, value, Duration.ofNanos(1), TIMEOUT_MAX);

@@ -7,7 +7,6 @@ import dev.baton.client.session.WatchUpdate;
 import dev.baton.data.AddWatchMode;
 import dev.baton.data.WatcherType;
 import dev.baton.wire.op.AddWatch;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
@@ -27,7 +26,7 @@ final class PersistentWatch implements Watcher, ListenerRegistration {
     }
 
     static CompletableFuture<ListenerRegistration> addAsync(
-            BatonClient client, String path, AddWatchMode mode, Watcher watcher, Duration timeout) {
+            BatonClient client, String path, AddWatchMode mode, Watcher watcher) {
         Objects.requireNonNull(watcher, "watcher");
         boolean recursive = mode == AddWatchMode.PERSISTENT_RECURSIVE;
         PersistentWatch watch = new PersistentWatch(client, path, recursive, watcher);
@@ -35,7 +34,6 @@ final class PersistentWatch implements Watcher, ListenerRegistration {
         return client.requests()
                 .call(
                         path,
-                        timeout,
                         at -> new AddWatch.Request(at, mode.code()),
                         client.requests().watch(kind, watch),
                         (body, zxid) -> watch);

@@ -5,7 +5,6 @@ import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ClientHooks;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Gives the caches and recipes access to methods of the client that are not public. */
@@ -51,8 +50,8 @@ final class RecipeHooks extends ClientHooks<BatonClient> {
     }
 
     @Override
-    protected Object key(BatonClient client, String path) {
-        return List.of(client.owner, client.requests.namespace() + path);
+    protected NodeKey key(BatonClient client, String path) {
+        return new NodeKey(client.owner, client.requests.namespace() + path);
     }
 
     @Override
@@ -60,6 +59,6 @@ final class RecipeHooks extends ClientHooks<BatonClient> {
         if (!future.isDone()) {
             client.refuseOnCallbackThread();
         }
-        return client.await(CallbackFuture.awaited(future), null);
+        return client.await(CallbackFuture.awaited(future));
     }
 }

@@ -3,13 +3,11 @@ package dev.baton.client;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NotEmptyException;
 import dev.baton.wire.path.ZnodePath;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes a znode and its descendants: lists the subtree level by level, and then deletes from the end of the list, in
@@ -23,19 +21,17 @@ final class RecursiveDelete {
 
     private final BatonClient client;
     private final String root;
-    private final @Nullable Duration timeout;
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private final Deque<String> found = new ArrayDeque<>();
     private final Deque<String> toList = new ArrayDeque<>();
     private int rounds;
 
-    RecursiveDelete(BatonClient client, String root, @Nullable Duration timeout) {
+    RecursiveDelete(BatonClient client, String root) {
         if (root.equals(ZnodePath.ROOT)) {
             throw new IllegalArgumentException("the root of the tree cannot be deleted");
         }
         this.client = client;
         this.root = OptionChecks.path(root);
-        this.timeout = timeout;
     }
 
     CompletableFuture<Void> run() {
@@ -53,7 +49,7 @@ final class RecursiveDelete {
             delete();
             return;
         }
-        client.getChildrenAsync(next, new ReadOptions(null, timeout)).whenComplete((children, error) -> {
+        client.getChildrenAsync(next).whenComplete((children, error) -> {
             if (error instanceof NoNodeException) {
                 list();
             } else if (error != null) {
@@ -83,7 +79,7 @@ final class RecursiveDelete {
             done.complete(null);
             return;
         }
-        client.requests().commit(transaction, timeout).whenComplete((result, error) -> {
+        client.requests().commit(transaction).whenComplete((result, error) -> {
             if (error == null) {
                 delete();
             } else if (error instanceof NoNodeException || error instanceof NotEmptyException) {
@@ -100,7 +96,7 @@ final class RecursiveDelete {
             delete();
             return;
         }
-        client.deleteAsync(batch.get(index), DeleteOptions.of(timeout)).whenComplete((gone, error) -> {
+        client.deleteAsync(batch.get(index)).whenComplete((gone, error) -> {
             if (error == null || error instanceof NoNodeException) {
                 deleteSingly(batch, index + 1);
             } else if (error instanceof NotEmptyException && rounds < ROUNDS_MAX) {

@@ -42,33 +42,33 @@ final class RequestSender implements ParentCreator.Requests {
 
     private final AclProvider acls;
     private final @Nullable RequestListener listener;
-    private final long defaultTimeoutNanos;
+    private final Duration timeout;
     private final Caller caller;
 
     /** Whether the root of the namespace exists. All senders of the namespace share this. */
     private final AtomicBoolean namespaceMade;
 
     /** Creates a sender for requests of the user. */
-    RequestSender(SessionDriver driver, ClientOptions options, String namespace) {
+    RequestSender(SessionDriver driver, ClientOptions options, String namespace, Duration timeout) {
         this.driver = driver;
         this.caller = Caller.USER;
         this.namespace = new Chroot(namespace);
         chroot = new Chroot(options.chroot() + namespace);
         acls = options.aclProvider();
         listener = options.requestListener();
-        defaultTimeoutNanos = options.operationTimeout().toNanos();
+        this.timeout = timeout;
         namespaceMade = new AtomicBoolean(namespace.isEmpty());
     }
 
-    /** Creates a sender for another caller. */
-    RequestSender(RequestSender other, Caller caller) {
+    /** Creates a sender for another caller, or with another timeout. */
+    RequestSender(RequestSender other, Caller caller, Duration timeout) {
         this.driver = other.driver;
         this.caller = caller;
         this.namespace = other.namespace;
         this.chroot = other.chroot;
         this.acls = other.acls;
         this.listener = other.listener;
-        this.defaultTimeoutNanos = other.defaultTimeoutNanos;
+        this.timeout = timeout;
         this.namespaceMade = other.namespaceMade;
     }
 
@@ -78,6 +78,10 @@ final class RequestSender implements ParentCreator.Requests {
 
     Caller caller() {
         return caller;
+    }
+
+    Duration timeout() {
+        return timeout;
     }
 
     /** Returns whether the creation of a znode can take several requests. */
@@ -91,51 +95,44 @@ final class RequestSender implements ParentCreator.Requests {
     }
 
     /** Sends a request for a path. */
-    <T> CompletableFuture<T> call(
-            String path,
-            @Nullable Duration timeout,
-            Function<String, OpRequest> request,
-            RequestFuture.Answer<T> answer) {
-        return call(path, timeout, request, null, answer);
+    <T> CompletableFuture<T> call(String path, Function<String, OpRequest> request, RequestFuture.Answer<T> answer) {
+
+        return call(path, request, null, answer);
     }
 
     /** Sends a request for a path that adds or removes a watch. */
     <T> CompletableFuture<T> call(
             String path,
-            @Nullable Duration timeout,
             Function<String, OpRequest> request,
             @Nullable WatchUpdate watch,
             RequestFuture.Answer<T> answer) {
         String server = chroot.toServer(OptionChecks.path(path));
         OpRequest made = request.apply(server);
         RequestFuture<T> future = begin(made, path, answer);
-        Operation operation = Operation.of(made, server, path, deadline(timeout), future);
+        Operation operation = Operation.of(made, server, path, deadline(), future);
         driver.submit(watch == null ? operation : operation.withWatch(watch));
         return future;
     }
 
     /** Sends a request without a path. */
-    <T> CompletableFuture<T> call(OpRequest request, @Nullable Duration timeout, RequestFuture.Answer<T> answer) {
+    <T> CompletableFuture<T> call(OpRequest request, RequestFuture.Answer<T> answer) {
         RequestFuture<T> future = begin(request, null, answer);
-        driver.submit(Operation.of(request, null, null, deadline(timeout), future));
+        driver.submit(Operation.of(request, null, null, deadline(), future));
         return future;
     }
 
     /** Reads a znode by the path of the server, which may be outside of the chroot. */
-    CompletableFuture<NodeData> readData(String server, String path, ReadOptions options) {
-        OpRequest request = new GetData.Request(server, options.watcher() != null);
+    CompletableFuture<NodeData> readData(String server, String path, @Nullable Watcher watcher) {
+        OpRequest request = new GetData.Request(server, watcher != null);
         RequestFuture<NodeData> future = begin(request, path, (body, zxid) -> ResponseMapper.data(body));
-        Operation operation = Operation.of(request, server, path, deadline(options.timeout()), future);
-        driver.submit(
-                options.watcher() == null
-                        ? operation
-                        : operation.withWatch(watch(WatchUpdate.Kind.DATA, options.watcher())));
+        Operation operation = Operation.of(request, server, path, deadline(), future);
+        driver.submit(watcher == null ? operation : operation.withWatch(watch(WatchUpdate.Kind.DATA, watcher)));
         return future;
     }
 
-    CompletableFuture<Boolean> checkWatches(String path, WatcherType type, Duration timeout) {
+    CompletableFuture<Boolean> checkWatches(String path, WatcherType type) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        call(path, timeout, at -> new CheckWatches.Request(at, type.code()), (body, zxid) -> true)
+        call(path, at -> new CheckWatches.Request(at, type.code()), (body, zxid) -> true)
                 .whenComplete((present, error) -> {
                     if (error == null || error instanceof NoWatcherException) {
                         result.complete(error == null);
@@ -166,7 +163,7 @@ final class RequestSender implements ParentCreator.Requests {
         return ScopedWatcher.of(watcher, namespace, caller == Caller.LIBRARY);
     }
 
-    CompletableFuture<TransactionResult> commit(Transaction transaction, @Nullable Duration timeout) {
+    CompletableFuture<TransactionResult> commit(Transaction transaction) {
         List<Transaction.Step> steps = transaction.steps();
         OpRequest request;
         try {
@@ -175,7 +172,7 @@ final class RequestSender implements ParentCreator.Requests {
         } catch (IllegalArgumentException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return call(request, timeout, (body, zxid) -> ResponseMapper.multi(body, zxid, steps));
+        return call(request, (body, zxid) -> ResponseMapper.multi(body, zxid, steps));
     }
 
     /**
@@ -237,7 +234,7 @@ final class RequestSender implements ParentCreator.Requests {
         OpRequest request = new Exists.Request(server, false);
         String path = chroot.toClient(server);
         RequestFuture<Optional<Stat>> future = begin(request, path, (body, zxid) -> ResponseMapper.exists(body));
-        driver.submit(Operation.of(request, server, path, deadline(null), future));
+        driver.submit(Operation.of(request, server, path, deadline(), future));
         return future;
     }
 
@@ -264,8 +261,7 @@ final class RequestSender implements ParentCreator.Requests {
             return CompletableFuture.failedFuture(e);
         }
         RequestFuture<CreateResult> future = begin(request, path, (body, zxid) -> ResponseMapper.created(body, chroot));
-        driver.submit(Operation.of(request, server, path, deadline(options.timeout()), future)
-                .withProtectedPrefix(prefix));
+        driver.submit(Operation.of(request, server, path, deadline(), future).withProtectedPrefix(prefix));
         return future;
     }
 
@@ -281,9 +277,8 @@ final class RequestSender implements ParentCreator.Requests {
         return new RequestFuture<>(answer, pending, caller);
     }
 
-    private long deadline(@Nullable Duration timeout) {
-        OptionChecks.timeout(timeout);
-        return driver.nowNanos() + (timeout == null ? defaultTimeoutNanos : timeout.toNanos());
+    private long deadline() {
+        return driver.nowNanos() + timeout.toNanos();
     }
 
     private static String protectedPath(String path, CreateOptions options) {

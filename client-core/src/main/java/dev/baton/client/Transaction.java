@@ -7,7 +7,6 @@ import dev.baton.wire.op.Check;
 import dev.baton.wire.op.Delete;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.op.SetData;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -47,17 +46,14 @@ public final class Transaction {
     /**
      * Adds the creation of a znode. Its result is an {@link OpResult.Create}.
      *
-     * @throws IllegalArgumentException if the options ask for parents, protection or a timeout, which need separate
+     * @throws IllegalArgumentException if the options ask for parents, overwrite or protection, which need separate
      *     requests
      */
     public Transaction create(String path, byte @Nullable [] data, CreateOptions options) {
         options.checkConsistent();
-        if (options.hasParents()
-                || options.hasOverwrite()
-                || options.protectedId() != null
-                || options.timeout() != null) {
+        if (options.hasParents() || options.hasOverwrite() || options.protectedId() != null) {
             throw new IllegalArgumentException(
-                    "create options in a transaction cannot have parents, overwrite, protection or a timeout");
+                    "create options in a transaction cannot have parents, overwrite or protection");
         }
         return plus(
                 OpResult.Kind.CREATE,
@@ -67,7 +63,7 @@ public final class Transaction {
 
     /** Adds the replacement of a znode's data. Its result is an {@link OpResult.SetData}. */
     public Transaction setData(String path, byte @Nullable [] data) {
-        return setData(path, data, WriteOptions.ANY_VERSION);
+        return setData(path, data, BatonClient.ANY_VERSION);
     }
 
     /** Adds the replacement of a znode's data. The transaction fails if the data has another version. */
@@ -77,7 +73,7 @@ public final class Transaction {
 
     /** Adds the deletion of a znode. */
     public Transaction delete(String path) {
-        return delete(path, WriteOptions.ANY_VERSION);
+        return delete(path, BatonClient.ANY_VERSION);
     }
 
     /** Adds the deletion of a znode. The transaction fails if the znode's data has another version. */
@@ -87,7 +83,7 @@ public final class Transaction {
 
     /** Adds a condition: the transaction fails if the znode does not exist. */
     public Transaction check(String path) {
-        return check(path, WriteOptions.ANY_VERSION);
+        return check(path, BatonClient.ANY_VERSION);
     }
 
     /** Adds a condition: the transaction fails if the znode does not exist or its data has another version. */
@@ -122,29 +118,14 @@ public final class Transaction {
      *     alone; {@code opIndex()} returns the index of that operation
      */
     public TransactionResult commit() throws InterruptedException {
-        return commitAndWait(null);
-    }
-
-    /** Does the same as {@link #commit()}, with a timeout for this request. */
-    public TransactionResult commit(Duration timeout) throws InterruptedException {
-        return commitAndWait(OptionChecks.positive("timeout", timeout));
-    }
-
-    private TransactionResult commitAndWait(@Nullable Duration timeout) throws InterruptedException {
         client.refuseOnCallbackThread();
-        return client.await(client.view(Caller.WAITING_USER).requests().commit(this, timeout), timeout);
+        return client.await(client.view(Caller.WAITING_USER).requests().commit(this));
     }
 
     /** Executes all operations or none. The future completes, or fails, as {@link #commit()} does. */
     @CheckReturnValue
     public CompletableFuture<TransactionResult> commitAsync() {
-        return client.requests().commit(this, null);
-    }
-
-    /** Does the same as {@link #commitAsync()}, with a timeout for this request. */
-    @CheckReturnValue
-    public CompletableFuture<TransactionResult> commitAsync(Duration timeout) {
-        return client.requests().commit(this, OptionChecks.positive("timeout", timeout));
+        return client.requests().commit(this);
     }
 
     List<Step> steps() {

@@ -3,6 +3,7 @@ package dev.baton.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.ServerErrorException;
 import dev.baton.data.CreateMode;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class ApiTest {
@@ -28,7 +28,7 @@ class ApiTest {
     @Test
     void eachOperationHasABlockingAndAnAsynchronousForm() {
         assertThat(operations(BlockingOperations.class)).isEqualTo(operations(BatonClient.class));
-        assertThat(operations(BatonClient.class)).hasSizeGreaterThanOrEqualTo(40);
+        assertThat(operations(BatonClient.class)).hasSizeGreaterThanOrEqualTo(27);
     }
 
     /** Returns the type of the result for each signature. For a future, this is the type of its value. */
@@ -57,22 +57,21 @@ class ApiTest {
     }
 
     @Test
-    void eachOperationHasAPlainFormAndOneWithATimeout() throws Exception {
-        Map<String, List<Method>> byName = Arrays.stream(BatonClient.class.getDeclaredMethods())
-                .filter(m -> Modifier.isPublic(m.getModifiers()) && m.getReturnType() == CompletableFuture.class)
-                .filter(m -> !Set.of("closeAsync", "detachSessionAsync").contains(m.getName()))
-                .collect(Collectors.groupingBy(Method::getName));
-        for (Map.Entry<String, List<Method>> each : byName.entrySet()) {
-            assertThat(each.getValue()).as(each.getKey()).hasSize(2);
-            Method longer = each.getValue().get(0).getParameterCount()
-                            > each.getValue().get(1).getParameterCount()
-                    ? each.getValue().get(0)
-                    : each.getValue().get(1);
-            Class<?> options = longer.getParameterTypes()[longer.getParameterCount() - 1];
-            if (options != Duration.class) {
-                assertThat(options.getMethod("timeout").getReturnType()).isEqualTo(Duration.class);
-                assertThat(options.getField("DEFAULT").get(null)).isInstanceOf(options);
-            }
+    void eachRequestOfAViewHasItsTimeout() {
+        Duration brief = Duration.ofMillis(20);
+        try (BatonClient client = BatonClient.connect(
+                "127.0.0.1:1/app", ClientOptions.DEFAULT.withOperationTimeout(Duration.ofDays(1)))) {
+            BatonClient view = client.withTimeout(brief).namespace("/x");
+            assertThatThrownBy(() -> view.getData("/y")).isInstanceOf(DeadlineExceededException.class);
+            assertThatThrownBy(() -> view.create("/y/z", null, CreateOptions.DEFAULT.withParents()))
+                    .isInstanceOf(DeadlineExceededException.class);
+            assertThatThrownBy(() -> view.transaction().check("/y").commit())
+                    .isInstanceOf(DeadlineExceededException.class);
+            view.close();
+            assertThat(client.state().isFinal()).isFalse();
+            assertThat(client.operationTimeout()).isEqualTo(Duration.ofDays(1));
+            assertThat(view.toString()).contains("127.0.0.1:1/app/x");
+            assertThatThrownBy(() -> client.withTimeout(Duration.ZERO)).hasMessageContaining("timeout");
         }
     }
 
@@ -102,7 +101,6 @@ class ApiTest {
         assertThatThrownBy(() -> base.withInFlightMax(0)).hasMessageContaining("inFlightMax is 0");
         assertThatThrownBy(() -> base.withBackoff(Duration.ofSeconds(2), Duration.ofSeconds(1)))
                 .hasMessageContaining("backoff max");
-        assertThatThrownBy(() -> ReadOptions.DEFAULT.withTimeout(Duration.ZERO)).hasMessageContaining("timeout");
         assertThatThrownBy(() -> CreateOptions.DEFAULT.withAcl(List.of())).hasMessageContaining("Acl.OPEN");
         assertThatThrownBy(() -> CreateOptions.DEFAULT.withTtl(Duration.ofDays(99_999)))
                 .hasMessageContaining("ttl");

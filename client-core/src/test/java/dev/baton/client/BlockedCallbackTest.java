@@ -80,7 +80,7 @@ class BlockedCallbackTest {
                     .ignoreException(DeadlineExceededException.class)
                     .until(() -> {
                         start.set(System.nanoTime());
-                        return client.getData("/y", ReadOptions.DEFAULT.withTimeout(Duration.ofSeconds(1))) != null;
+                        return client.withTimeout(Duration.ofSeconds(1)).getData("/y") != null;
                     });
             assertThat(Duration.ofNanos(System.nanoTime() - start.get()))
                     .isBetween(Duration.ofMillis(900), SECONDS_30.dividedBy(2));
@@ -104,8 +104,8 @@ class BlockedCallbackTest {
             var unused = client.existsAsync("/x").thenRun(this::block);
             asked.complete(null);
             blocked.await();
-            ReadOptions hasty = ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(200));
-            assertThatThrownBy(() -> client.getData("/x", hasty)).isInstanceOf(DeadlineExceededException.class);
+            BatonClient hasty = client.withTimeout(Duration.ofMillis(200));
+            assertThatThrownBy(() -> hasty.getData("/x")).isInstanceOf(DeadlineExceededException.class);
             release.countDown();
         }
     }

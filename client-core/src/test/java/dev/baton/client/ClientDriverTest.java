@@ -113,7 +113,7 @@ class ClientDriverTest {
             await("an attempt to connect")
                     .atMost(SECONDS_30)
                     .until(() -> client.diagnostics().toString().contains("cannot be resolved"));
-            assertThatThrownBy(() -> client.getData("/x", ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(50))))
+            assertThatThrownBy(() -> client.withTimeout(Duration.ofMillis(50)).getData("/x"))
                     .isInstanceOf(DeadlineExceededException.class)
                     .hasMessageContaining("never sent")
                     .hasMessageContaining("no-such-host.invalid");
@@ -254,7 +254,8 @@ class ClientDriverTest {
             CompletableFuture<NodeData> refused = failing.getDataAsync("/x");
             assertThat(refused).isCompletedExceptionally();
             assertThatThrownBy(refused::join).hasCauseInstanceOf(OverloadedException.class);
-            assertThatThrownBy(() -> waiting.getDataAsync("/x", ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(50)))
+            assertThatThrownBy(() -> waiting.withTimeout(Duration.ofMillis(50))
+                            .getDataAsync("/x")
                             .join())
                     .hasCauseInstanceOf(OverloadedException.class);
             CompletableFuture<NodeData> late = CompletableFuture.supplyAsync(
@@ -413,13 +414,12 @@ class ClientDriverTest {
     @Test
     void errorsReachFuturesUnwrappedAndTheBlockingCallerWithItsOwnStack() {
         try (BatonClient client = BatonClient.connect(options("127.0.0.1:1"))) {
-            ReadOptions hasty = ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(10));
-            Throwable direct = client.getDataAsync("/x", hasty)
-                    .handle((node, error) -> error)
-                    .join();
+            BatonClient hasty = client.withTimeout(Duration.ofMillis(10));
+            Throwable direct =
+                    hasty.getDataAsync("/x").handle((node, error) -> error).join();
             assertThat(direct).isInstanceOf(DeadlineExceededException.class);
             assertThat(direct.getStackTrace()).isEmpty();
-            assertThatThrownBy(() -> client.getData("/x", hasty))
+            assertThatThrownBy(() -> hasty.getData("/x"))
                     .isInstanceOf(BatonException.class)
                     .satisfies(error -> assertThat(error.getStackTrace())
                             .anyMatch(frame -> frame.getClassName().startsWith(ClientDriverTest.class.getName())));

@@ -132,7 +132,7 @@ class DiagnosticsTest {
     @Test
     void whatWasNeverSentSaysSo() {
         try (BatonClient client = BatonClient.connect("127.0.0.1:1")) {
-            assertThatThrownBy(() -> client.getData("/x", ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(300))))
+            assertThatThrownBy(() -> client.withTimeout(Duration.ofMillis(300)).getData("/x"))
                     .isInstanceOfSatisfying(DeadlineExceededException.class, error -> {
                         assertThat(error.diagnostics().sendCount()).isZero();
                         assertThat(error.diagnostics().server()).isNull();
@@ -149,8 +149,8 @@ class DiagnosticsTest {
                     connection.silence();
                 });
                 BatonClient client = BatonClient.connect(fake.address())) {
-            client.awaitConnected(Duration.ofSeconds(30));
-            assertThatThrownBy(() -> client.getData("/x", ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(100))))
+            assertThat(client.awaitConnected(Duration.ofSeconds(30))).isTrue();
+            assertThatThrownBy(() -> client.withTimeout(Duration.ofMillis(100)).getData("/x"))
                     .isInstanceOf(DeadlineExceededException.class)
                     .hasMessageContaining("last failure: none since " + fake.address() + " opened the session");
         }

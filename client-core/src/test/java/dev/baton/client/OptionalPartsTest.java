@@ -88,7 +88,7 @@ class OptionalPartsTest {
         logger.addAppender(broken);
         try (FakeServer server = new FakeServer(FakeServer::wellBehaved);
                 BatonClient client = BatonClient.connect(server.address())) {
-            client.awaitConnected(SECONDS_30);
+            assertThat(client.awaitConnected(SECONDS_30)).isTrue();
             assertThat(client.getData("/x").data()).hasSize(3);
         } finally {
             logger.detachAppender(broken);

@@ -130,8 +130,7 @@ class ReconnectTest {
                         .withShuffledServers(false)
                         .withConnectTimeout(Duration.ofSeconds(60))
                         .withSessionTimeout(Duration.ofSeconds(120)))) {
-            assertThat(client.getData("/x", ReadOptions.DEFAULT.withTimeout(Duration.ofSeconds(20)))
-                            .data())
+            assertThat(client.withTimeout(Duration.ofSeconds(20)).getData("/x").data())
                     .hasSize(3);
         }
     }

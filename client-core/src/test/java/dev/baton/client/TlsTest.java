@@ -86,7 +86,7 @@ class TlsTest {
             await("an attempt to connect")
                     .atMost(Duration.ofSeconds(30))
                     .until(() -> client.diagnostics().toString().contains(why));
-            assertThatThrownBy(() -> client.getData("/x", ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(50))))
+            assertThatThrownBy(() -> client.withTimeout(Duration.ofMillis(50)).getData("/x"))
                     .isInstanceOf(DeadlineExceededException.class)
                     .hasMessageContaining("never sent")
                     .hasMessageContaining(why);

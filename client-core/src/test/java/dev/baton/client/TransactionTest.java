@@ -16,7 +16,7 @@ class TransactionTest {
             assertThat(guarded.steps())
                     .extracting(Transaction.Step::toRequest)
                     .containsExactly(
-                            new Check.Request("/root/locks/a", WriteOptions.ANY_VERSION),
+                            new Check.Request("/root/locks/a", BatonClient.ANY_VERSION),
                             new Delete.Request("/root/app/x", 3));
             assertThat(change.size()).isEqualTo(1);
         }

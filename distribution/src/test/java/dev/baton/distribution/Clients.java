@@ -1,5 +1,7 @@
 package dev.baton.distribution;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import java.io.IOException;
@@ -16,7 +18,7 @@ final class Clients {
         for (int i = 0; i < Integer.parseInt(args[1]); i++) {
             BatonClient client = BatonClient.connect(options);
             if (i == 0) {
-                client.awaitConnected(Duration.ofSeconds(30));
+                assertThat(client.awaitConnected(Duration.ofSeconds(30))).isTrue();
             }
         }
         System.out.println("connected");

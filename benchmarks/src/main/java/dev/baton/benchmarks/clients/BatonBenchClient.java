@@ -18,7 +18,10 @@ public record BatonBenchClient(BatonClient client) implements BenchClient {
 
     static BatonBenchClient connected(int port) throws InterruptedException {
         BatonClient client = BatonClient.connect("127.0.0.1:" + port);
-        client.awaitConnected(CONNECT_WITHIN);
+        if (!client.awaitConnected(CONNECT_WITHIN)) {
+            client.close();
+            throw new IllegalStateException("no session: " + client.diagnostics());
+        }
         return new BatonBenchClient(client);
     }
 

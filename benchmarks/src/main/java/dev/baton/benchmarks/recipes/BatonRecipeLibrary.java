@@ -123,7 +123,7 @@ final class BatonRecipeLibrary implements RecipeLibrary {
     @Override
     public Call increment(String path) {
         DistributedCounter counter = DistributedCounter.on(client, path);
-        return () -> counter.add(1, LIMIT);
+        return () -> counter.add(1);
     }
 
     @Override
@@ -139,7 +139,9 @@ final class BatonRecipeLibrary implements RecipeLibrary {
 
             @Override
             public void leave() throws InterruptedException {
-                Objects.requireNonNull(entry).leave(LIMIT);
+                if (!Objects.requireNonNull(entry).leave(LIMIT)) {
+                    throw new IllegalStateException("a member has not left the barrier");
+                }
             }
         };
     }

@@ -4,7 +4,6 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.output.Table;
-import dev.baton.client.ReadOptions;
 import dev.baton.server.backup.Backup;
 import dev.baton.server.backup.PastTree;
 import dev.baton.server.storage.StorageException;
@@ -142,7 +141,7 @@ public final class BackupCommand {
             throws IOException, InterruptedException {
         checkRepeated(target, keep);
         Duration interval = parseInterval(every);
-        String ensemble = baton.client().getConfig(ReadOptions.DEFAULT).text();
+        String ensemble = baton.client().getConfig().text();
         baton.close();
         try (BackupObserver observer = BackupObserver.start(ensemble, number, dataDir, memberConfig)) {
             observer.awaitData(baton.timeout(DATA_TIMEOUT));

@@ -6,7 +6,6 @@ import dev.baton.cli.ExitCode;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.Transaction;
-import dev.baton.client.WriteOptions;
 import dev.baton.client.error.BatonException;
 import dev.baton.data.Acl;
 import dev.baton.data.CreateMode;
@@ -156,7 +155,7 @@ public final class UndoCommand implements Callable<Integer> {
                 batch = batch.delete(delete.path(), delete.version());
             } else if (request instanceof SetAcl.Request set) {
                 List<Acl> acl = Objects.requireNonNull(set.acl(), "the new rights");
-                client.setAcl(set.path(), acl, WriteOptions.DEFAULT.withVersion(set.version()));
+                client.setAcl(set.path(), acl, set.version());
             }
         }
         commit(batch);

@@ -10,7 +10,6 @@ import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
-import dev.baton.client.error.NotConnectedException;
 import dev.baton.client.error.NotEmptyException;
 import dev.baton.client.error.SessionExpiredException;
 import dev.baton.client.error.UnimplementedException;
@@ -62,9 +61,7 @@ final class Failures {
         if (failure instanceof CommandException known) {
             return known.exitCode();
         }
-        if (failure instanceof NotConnectedException
-                || failure instanceof SessionExpiredException
-                || failure instanceof DeadlineExceededException) {
+        if (failure instanceof SessionExpiredException || failure instanceof DeadlineExceededException) {
             return ExitCode.NOT_CONNECTED;
         }
         if (failure instanceof NoNodeException) {

@@ -3,7 +3,6 @@ package dev.baton.cli.shell;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.Commands;
-import dev.baton.client.ReadOptions;
 import dev.baton.client.error.BatonException;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
@@ -51,7 +50,7 @@ public final class Completions {
         int slash = begun.lastIndexOf('/');
         String parent = slash == 0 ? ZnodePath.ROOT : begun.substring(0, slash);
         try {
-            return baton.client().getChildren(parent, ReadOptions.DEFAULT.withTimeout(WAIT)).names().stream()
+            return baton.client().withTimeout(WAIT).getChildren(parent).names().stream()
                     .map(name -> ZnodePath.child(parent, name))
                     .filter(path -> path.startsWith(begun))
                     .sorted()

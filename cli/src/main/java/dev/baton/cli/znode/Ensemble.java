@@ -7,7 +7,6 @@ import dev.baton.cli.Version;
 import dev.baton.client.AuthInfo;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
-import dev.baton.client.ReadOptions;
 import dev.baton.client.Reconfiguration;
 import dev.baton.data.ClientInfo;
 import java.io.IOException;
@@ -50,8 +49,7 @@ public final class Ensemble {
 
         @Override
         void run(BatonClient client) throws InterruptedException {
-            ReadOptions options = ReadOptions.DEFAULT;
-            NodeData node = client.getConfig(watch ? options.withWatcher(baton.watcher()) : options);
+            NodeData node = client.getConfig(watch ? baton.watcher() : null);
             String text = clients ? addresses(node.text()) : node.text();
             if (stat) {
                 print(text, "config", text, node.stat());

@@ -7,7 +7,6 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.NodeAcl;
 import dev.baton.client.NodeChildren;
 import dev.baton.client.NodeData;
-import dev.baton.client.ReadOptions;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.data.Stat;
@@ -61,8 +60,7 @@ public final class Reads {
                 }
                 return;
             }
-            ReadOptions options = ReadOptions.DEFAULT;
-            NodeChildren children = client.getChildren(path, watch ? options.withWatcher(baton.watcher()) : options);
+            NodeChildren children = client.getChildren(path, watch ? baton.watcher() : null);
             List<String> names = children.names().stream().sorted().toList();
             if (stat) {
                 print(names.toString(), "children", names, children.stat());
@@ -119,8 +117,7 @@ public final class Reads {
 
         @Override
         void run(BatonClient client) throws InterruptedException {
-            ReadOptions options = ReadOptions.DEFAULT;
-            NodeData node = client.getData(path, watch ? options.withWatcher(baton.watcher()) : options);
+            NodeData node = client.getData(path, watch ? baton.watcher() : null);
             String text = text(node.data());
             if (stat) {
                 print(text == null ? "null" : text, "data", text, node.stat());
@@ -158,8 +155,7 @@ public final class Reads {
 
         @Override
         void run(BatonClient client) throws InterruptedException {
-            ReadOptions options = ReadOptions.DEFAULT;
-            Stat stat = client.exists(path, watch ? options.withWatcher(baton.watcher()) : options)
+            Stat stat = client.exists(path, watch ? baton.watcher() : null)
                     .orElseThrow(() -> new CommandException(ExitCode.NO_ZNODE, "Node does not exist: " + path));
             print("", "path", path, stat);
         }

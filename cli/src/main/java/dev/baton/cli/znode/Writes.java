@@ -7,7 +7,6 @@ import dev.baton.cli.output.OutputFormat;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.DeleteOptions;
-import dev.baton.client.WriteOptions;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
@@ -102,7 +101,7 @@ public final class Writes {
         private boolean stat;
 
         @Option(names = "-v", paramLabel = "VERSION", description = "Only if the data has this version.")
-        private int version = WriteOptions.ANY_VERSION;
+        private int version = BatonClient.ANY_VERSION;
 
         @Option(names = "-b", description = "The data is in base64.")
         private boolean base64;
@@ -120,7 +119,7 @@ public final class Writes {
         @Override
         void run(BatonClient client) throws InterruptedException {
             byte[] bytes = base64 ? Base64.getDecoder().decode(data) : data.getBytes(StandardCharsets.UTF_8);
-            Stat after = client.setData(path, bytes, WriteOptions.DEFAULT.withVersion(version));
+            Stat after = client.setData(path, bytes, version);
             if (stat || baton.printer().format() != OutputFormat.TABLE) {
                 print("", "path", path, after);
             }
@@ -134,7 +133,7 @@ public final class Writes {
             footer = {"", "Example:", "  baton delete /config/timeout"})
     public static final class Delete extends ZnodeCommand {
         @Option(names = "-v", paramLabel = "VERSION", description = "Only if the data has this version.")
-        private int version = WriteOptions.ANY_VERSION;
+        private int version = BatonClient.ANY_VERSION;
 
         @Option(names = "--dry-run", description = "Only check that the znode exists.")
         private boolean dryRun;
@@ -207,7 +206,7 @@ public final class Writes {
         private boolean stat;
 
         @Option(names = "-v", paramLabel = "VERSION", description = "Only if the list has this version.")
-        private int version = WriteOptions.ANY_VERSION;
+        private int version = BatonClient.ANY_VERSION;
 
         @Option(names = "-R", description = "Also change all descendants.")
         private boolean recursive;
@@ -241,7 +240,7 @@ public final class Writes {
                     }
                 }
             }
-            return client.setAcl(at, ZnodeText.parseAcl(acl), WriteOptions.DEFAULT.withVersion(version));
+            return client.setAcl(at, ZnodeText.parseAcl(acl), version);
         }
     }
 }

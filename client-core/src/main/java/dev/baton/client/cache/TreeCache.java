@@ -8,6 +8,7 @@ import dev.baton.client.mirror.TreeCopy;
 import dev.baton.client.stream.Freshness;
 import dev.baton.client.stream.StreamItem;
 import dev.baton.wire.path.ZnodePath;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -58,6 +59,16 @@ public final class TreeCache implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Void> ready() {
         return driver.ready();
+    }
+
+    /**
+     * Waits for {@link #ready()}.
+     *
+     * @return whether the cache was complete in time
+     * @throws IllegalStateException on the client's callback thread, which must not wait for the client
+     */
+    public boolean awaitReady(Duration timeout) throws InterruptedException {
+        return driver.awaitReady(timeout);
     }
 
     /** Returns how current the cache is. */

@@ -26,7 +26,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -128,6 +132,24 @@ final class TreeMirrorDriver implements AutoCloseable {
 
     CompletableFuture<Void> ready() {
         return CallbackFuture.of(ready.copy(), task -> ClientHooks.runCallback(client, task), unused -> {});
+    }
+
+    /** Returns whether the copy was complete in time. The result is false if the driver is closed before. */
+    boolean awaitReady(Duration timeout) throws InterruptedException {
+        if (ClientHooks.isCallbackThread(client)) {
+            throw new IllegalStateException("blocking call on the client's callback thread; use ready()");
+        }
+        try {
+            ready.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException | CancellationException e) {
+            return false;
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RuntimeException refusal) {
+                throw refusal;
+            }
+            throw new IllegalStateException(e.getCause());
+        }
     }
 
     /** Adds a listener. Its first call comes when the copy is complete. */

@@ -19,7 +19,6 @@ public abstract sealed class BatonException extends RuntimeException
                 RequestTooLargeException,
                 ResponseTooLargeException,
                 DeadlineExceededException,
-                NotConnectedException,
                 ProtocolViolationException,
                 RecipeException {
     @Serial

@@ -2,8 +2,8 @@ package dev.baton.client.error;
 
 import java.io.Serial;
 
-/** The reply did not arrive before the timeout of the request. */
-public final class DeadlineExceededException extends BatonException {
+/** The time was up: before the reply to a request arrived, or before a wait for other clients had its result. */
+public non-sealed class DeadlineExceededException extends BatonException {
     @Serial
     private static final long serialVersionUID = 1L;
 
@@ -19,13 +19,19 @@ public final class DeadlineExceededException extends BatonException {
         this.sent = sent;
     }
 
+    /** Creates an exception for a wait, which has changed nothing. */
+    public DeadlineExceededException(ErrorContext context, String message) {
+        super(context + ": " + message, context, Applied.NO, null);
+        this.sent = false;
+    }
+
     @Override
-    public boolean retryable() {
+    public final boolean retryable() {
         return true;
     }
 
     /** Returns whether the client has sent the request. If not, the request has changed nothing. */
-    public boolean sent() {
+    public final boolean sent() {
         return sent;
     }
 }

@@ -57,18 +57,13 @@ public record ErrorAdvice(String id, String likelyCause, String remedy) {
         } else if (kind == DeadlineExceededException.class) {
             return row(
                     1008,
-                    "the client has no connection, or the server is slower than the timeout",
+                    "the client has no connection, the server is slower than the timeout, or a wait for other clients has ended",
                     "see client.diagnostics(); if the request was sent, its outcome is unknown");
         } else if (kind == ProtocolViolationException.class) {
             return row(
                     1009,
                     "the port does not belong to a server of this protocol, or a proxy changes the data",
                     "check host, port and TLS on both sides");
-        } else if (kind == NotConnectedException.class) {
-            return row(
-                    1010,
-                    "the servers are down or unreachable, or the connect string is wrong",
-                    "check hosts, ports and TLS; the message has the last attempts to connect");
         }
         return row(3000, "see the message", "see the message");
     }
@@ -86,11 +81,11 @@ public record ErrorAdvice(String id, String likelyCause, String remedy) {
                 row(
                         number,
                         "another client has created the znode",
-                        "read it, or replace its data with CreateOptions.withOverwrite()");
+                        "read it, or replace its data with CreateOptions.DEFAULT.withOverwrite()");
             case BAD_VERSION ->
                 row(number, "another client has changed the znode since it was read", "read it again and decide anew");
             case NOT_EMPTY ->
-                row(number, "the znode has children", "delete them first, or use DeleteOptions.withChildren()");
+                row(number, "the znode has children", "delete them first, or use DeleteOptions.DEFAULT.withChildren()");
             case NO_AUTH ->
                 row(
                         number,

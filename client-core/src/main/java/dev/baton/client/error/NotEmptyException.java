@@ -11,7 +11,7 @@ public final class NotEmptyException extends ServerErrorException {
     NotEmptyException(ErrorContext context, int opIndex) {
         super(
                 ErrorCode.NOT_EMPTY,
-                "the znode has children; delete them first, or use DeleteOptions.withChildren()",
+                "the znode has children; delete them first, or use DeleteOptions.DEFAULT.withChildren()",
                 context,
                 opIndex);
     }

@@ -17,6 +17,14 @@ import org.jspecify.annotations.Nullable;
 public abstract class ClientHooks<C> {
     private static volatile @Nullable ClientHooks<?> installed;
 
+    /**
+     * A znode as one session sees it.
+     *
+     * @param owner the client that owns the session
+     * @param path the path below the root of that client
+     */
+    public record NodeKey(Object owner, String path) {}
+
     protected ClientHooks() {}
 
     /** Sets the implementation. Only the class of the client calls this method. */
@@ -92,8 +100,8 @@ public abstract class ClientHooks<C> {
         return of(client).listener(client, listener);
     }
 
-    /** Returns a key for a znode. The keys are equal for all views of a client, whatever their roots. */
-    public static <C> Object nodeKey(C client, String path) {
+    /** Returns a key for a znode. The keys are equal for all views of a client, whatever their roots and timeouts. */
+    public static <C> NodeKey nodeKey(C client, String path) {
         return of(client).key(client, path);
     }
 
@@ -122,7 +130,7 @@ public abstract class ClientHooks<C> {
 
     protected abstract ListenerRegistration listener(C client, ConnectionStateListener listener);
 
-    protected abstract Object key(C client, String path);
+    protected abstract NodeKey key(C client, String path);
 
     protected abstract <T> T result(C client, CompletableFuture<T> future) throws InterruptedException;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.event.ListenerRegistration;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
@@ -43,6 +44,10 @@ class ApiConventionsTest {
     private static final Set<String> WAITING =
             Set.of("lock", "acquire", "take", "await", "enter", "leave", "awaitConnected", "awaitReady");
 
+    /** Further methods that wait for other participants. */
+    private static final Pattern WAITING_VARIANTS =
+            Pattern.compile("await\\w+|tryLock|withLock|tryAcquire|poll|next|run|drain");
+
     /** Types that users build. Results are records with public constructors. */
     private static final Pattern OPTIONS =
             Pattern.compile("\\w+(Options|Spec|Plan|Update)|LockOwner|ServiceInstance|HealthCheck");
@@ -58,6 +63,13 @@ class ApiConventionsTest {
     static List<String> packages() {
         return Arrays.stream(new PackageMap("dev.baton").api())
                 .filter(name -> !name.endsWith(".containers")) // Testcontainers is not on the class path here
+                .toList();
+    }
+
+    /** Returns the packages of the client and of the recipes. */
+    static List<String> clientPackages() {
+        return packages().stream()
+                .filter(name -> name.matches("dev\\.baton\\.(client|recipes).*"))
                 .toList();
     }
 
@@ -118,6 +130,43 @@ class ApiConventionsTest {
                         .filter(method -> WAITING.contains(method.getName().replace("Async", "")))
                         .filter(method ->
                                 !Arrays.asList(method.getParameterTypes()).contains(Duration.class)))
+                .isEmpty();
+    }
+
+    /** A request ends after the timeout of its client, see {@code BatonClient.withTimeout}. */
+    @ParameterizedTest
+    @MethodSource("clientPackages")
+    void otherCallsTakeNoDuration(String name) {
+        assertThat(methods(name)
+                        .filter(method ->
+                                isInterruptible(method) || method.getName().endsWith("Async"))
+                        .filter(method ->
+                                Arrays.asList(method.getParameterTypes()).contains(Duration.class))
+                        .filter(method -> !WAITING.contains(method.getName().replace("Async", "")))
+                        .filter(method -> !WAITING_VARIANTS
+                                .matcher(method.getName().replace("Async", ""))
+                                .matches()))
+                .isEmpty();
+    }
+
+    /** A cyclic barrier returns the number of the phase, as that of the JDK, and a roll-out its acknowledgements. */
+    @ParameterizedTest
+    @MethodSource("clientPackages")
+    void aWaitForAConditionReturnsABoolean(String name) {
+        assertThat(methods(name)
+                        .filter(method -> method.getName().matches("await\\w*|leave")
+                                && !method.getName().endsWith("Async"))
+                        .filter(method -> method.getReturnType() != boolean.class)
+                        .map(method -> method.getDeclaringClass().getSimpleName() + "." + method.getName()))
+                .isSubsetOf("DistributedCyclicBarrier.await", "ConfigStore.awaitApplied");
+    }
+
+    @ParameterizedTest
+    @MethodSource("clientPackages")
+    void oneHandlerCatchesEachTimeout(String name) {
+        assertThat(types(name)
+                        .filter(type -> type.getSimpleName().endsWith("TimeoutException"))
+                        .filter(type -> !DeadlineExceededException.class.isAssignableFrom(type)))
                 .isEmpty();
     }
 

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.ConnectionDiagnostics;
-import dev.baton.client.ReadOptions;
 import dev.baton.client.SaslOptions;
 import dev.baton.client.TlsOptions;
 import dev.baton.client.error.AuthFailedException;
@@ -50,7 +49,7 @@ class InsecureServerIT {
                             .map(ConnectionDiagnostics.Entry::event)
                             .anyMatch(what -> what.contains("TLS")));
             assertThat(client.state()).isEqualTo(ConnectionState.CONNECTING);
-            assertThatThrownBy(() -> client.getData("/", ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(100))))
+            assertThatThrownBy(() -> client.withTimeout(Duration.ofMillis(100)).getData("/"))
                     .isInstanceOf(BatonException.class)
                     .hasMessageContaining("last failure")
                     .hasMessageContaining("TLS");

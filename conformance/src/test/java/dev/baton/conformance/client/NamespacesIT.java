@@ -8,7 +8,6 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.DetachedSession;
-import dev.baton.client.ReadOptions;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.NoNodeException;
@@ -115,8 +114,8 @@ class NamespacesIT {
         BatonClient view = client.namespace(root);
         List<WatchedEvent> events = new CopyOnWriteArrayList<>();
         Watcher watcher = events::add;
-        view.exists("/n", ReadOptions.DEFAULT.withWatcher(watcher));
-        view.exists("/n", ReadOptions.DEFAULT.withWatcher(watcher));
+        view.exists("/n", watcher);
+        view.exists("/n", watcher);
         calls.create(root + "/n", null);
         await().atMost(SECONDS_30).until(() -> !events.isEmpty());
         client.sync("/");

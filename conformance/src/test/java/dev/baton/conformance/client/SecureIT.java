@@ -9,7 +9,6 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.ConnectionDiagnostics;
 import dev.baton.client.CreateOptions;
-import dev.baton.client.ReadOptions;
 import dev.baton.client.SaslOptions;
 import dev.baton.client.TlsOptions;
 import dev.baton.client.error.AuthFailedException;
@@ -184,7 +183,7 @@ class SecureIT {
                     .until(() -> client.diagnostics().timeline().stream()
                             .map(ConnectionDiagnostics.Entry::event)
                             .anyMatch(what -> what.startsWith("attempt failed: ")));
-            assertThatThrownBy(() -> client.getData("/", ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(100))))
+            assertThatThrownBy(() -> client.withTimeout(Duration.ofMillis(100)).getData("/"))
                     .isInstanceOf(BatonException.class)
                     .hasMessageContaining("last failure")
                     .hasMessageNotContaining("no server was reached yet");

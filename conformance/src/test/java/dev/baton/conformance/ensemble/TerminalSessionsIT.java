@@ -225,7 +225,7 @@ class TerminalSessionsIT {
     private static void sessions(Terminal terminal, EnsembleUnderTest ensemble, List<Part> parts)
             throws InterruptedException {
         try (BatonClient client = BatonClient.connect(ensemble.connectString())) {
-            client.awaitConnected(Duration.ofSeconds(20));
+            assertThat(client.awaitConnected(Duration.ofSeconds(20))).isTrue();
             String id = "0x" + Long.toHexString(client.sessionId());
             assertThat(terminal.run("sessions")).contains(id);
             assertThat(terminal.run("sessions", "--by", "host")).contains("HOST", "127.0.0.1");

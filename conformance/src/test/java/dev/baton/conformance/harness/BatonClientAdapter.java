@@ -9,11 +9,9 @@ import dev.baton.client.CreateOptions;
 import dev.baton.client.DeleteOptions;
 import dev.baton.client.OpResult;
 import dev.baton.client.ReadBatch;
-import dev.baton.client.ReadOptions;
 import dev.baton.client.ReadResult;
 import dev.baton.client.Reconfiguration;
 import dev.baton.client.Transaction;
-import dev.baton.client.WriteOptions;
 import dev.baton.client.error.AuthFailedException;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.ServerErrorException;
@@ -119,23 +117,23 @@ final class BatonClientAdapter implements ClientUnderTest {
 
     @Override
     public Optional<Stat> exists(String path, @Nullable WatchProbe watch) {
-        return join(client.existsAsync(path, readOptions(watch)));
+        return join(client.existsAsync(path, watcherOrNull(watch)));
     }
 
     @Override
     public Data getData(String path, @Nullable WatchProbe watch) {
-        var node = join(client.getDataAsync(path, readOptions(watch)));
+        var node = join(client.getDataAsync(path, watcherOrNull(watch)));
         return new Data(node.data(), node.stat());
     }
 
     @Override
     public Stat setData(String path, byte @Nullable [] data, int version) {
-        return join(client.setDataAsync(path, data, WriteOptions.DEFAULT.withVersion(version)));
+        return join(client.setDataAsync(path, data, version));
     }
 
     @Override
     public Children getChildren(String path, @Nullable WatchProbe watch) {
-        var children = join(client.getChildrenAsync(path, readOptions(watch)));
+        var children = join(client.getChildrenAsync(path, watcherOrNull(watch)));
         return new Children(children.names(), children.stat());
     }
 
@@ -147,7 +145,7 @@ final class BatonClientAdapter implements ClientUnderTest {
 
     @Override
     public Stat setAcl(String path, List<Acl> acl, int version) {
-        return join(client.setAclAsync(path, acl, WriteOptions.DEFAULT.withVersion(version)));
+        return join(client.setAclAsync(path, acl, version));
     }
 
     @Override
@@ -311,8 +309,8 @@ final class BatonClientAdapter implements ClientUnderTest {
         client.close();
     }
 
-    private static ReadOptions readOptions(@Nullable WatchProbe probe) {
-        return probe == null ? ReadOptions.DEFAULT : ReadOptions.DEFAULT.withWatcher(watcher(probe));
+    private static @Nullable Watcher watcherOrNull(@Nullable WatchProbe probe) {
+        return probe == null ? null : watcher(probe);
     }
 
     private static Watcher watcher(WatchProbe probe) {

@@ -15,7 +15,6 @@ import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.OnBackEnds;
 import dev.baton.data.CreateMode;
 import dev.baton.data.WatcherType;
-import dev.baton.recipes.barrier.BarrierTimeoutException;
 import dev.baton.recipes.barrier.CountNotSetException;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
@@ -47,24 +46,24 @@ class BarrierConformanceIT extends RecipeSuite {
     void aBarrierStopsAllClientsUntilItIsRemoved(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
         DistributedBarrier barrier = DistributedBarrier.on(client, path);
-        barrier.await(LIMIT);
-        barrier.set(LIMIT);
-        barrier.set(LIMIT);
-        assertThatThrownBy(() -> barrier.await(SHORT)).isInstanceOf(BarrierTimeoutException.class);
+        assertThat(barrier.await(LIMIT)).isTrue();
+        barrier.set();
+        barrier.set();
+        assertThat(barrier.await(SHORT)).isFalse();
         CompletableFuture<Void> waiting =
-                DistributedBarrier.on(client(kind), path).awaitAsync(LIMIT);
-        CompletableFuture<Void> cancelled = barrier.awaitAsync(LIMIT);
+                inTime(DistributedBarrier.on(client(kind), path).awaitAsync(LIMIT));
+        CompletableFuture<Boolean> cancelled = barrier.awaitAsync(LIMIT);
         cancelled.cancel(false);
         // events that do not open the barrier: a client sets it again, and changes the data (Curator GH-1290)
         for (int i = 0; i < 20; i++) {
             get(observer(kind).setDataAsync(path, bytes("still set " + i)));
         }
         assertThat(waiting).isNotDone();
-        DistributedBarrier.on(observer(kind), path).remove(LIMIT);
+        DistributedBarrier.on(observer(kind), path).remove();
         get(waiting);
-        barrier.remove(LIMIT);
-        barrier.set(LIMIT);
-        CompletableFuture<Void> atClose = barrier.awaitAsync(LIMIT);
+        barrier.remove();
+        barrier.set();
+        CompletableFuture<Void> atClose = inTime(barrier.awaitAsync(LIMIT));
         client.close();
         assertThatThrownBy(() -> get(atClose)).hasCauseInstanceOf(ClientClosedException.class);
     }
@@ -80,12 +79,12 @@ class BarrierConformanceIT extends RecipeSuite {
         BatonClient client = client(link, LONG_SESSION);
         DistributedBarrier barrier = DistributedBarrier.on(client, path);
         DistributedBarrier others = DistributedBarrier.on(observer(kind), path);
-        others.set(LIMIT);
+        others.set();
         get(client.syncAsync("/"));
         for (int lost = 0; lost < 160; lost += 20) {
-            CompletableFuture<Void> again = others.awaitAsync(LIMIT).thenCompose(gone -> others.setAsync(LIMIT));
+            CompletableFuture<Void> again = inTime(others.awaitAsync(LIMIT)).thenCompose(gone -> others.setAsync());
             link.cutAfterBytes(Direction.TO_CLIENT, lost);
-            barrier.remove(LIMIT);
+            barrier.remove();
             get(again);
             assertThat(get(observer(kind).existsAsync(path)))
                     .as("set again, %s", lost)
@@ -128,7 +127,7 @@ class BarrierConformanceIT extends RecipeSuite {
         awaitWrites(kind, 2);
         await().atMost(LIMIT).until(() -> System.nanoTime() - begun > 2 * SHORT.toNanos());
         link.heal();
-        assertThatThrownBy(() -> get(call)).hasCauseInstanceOf(BarrierTimeoutException.class);
+        assertThatThrownBy(() -> get(call)).hasCauseInstanceOf(DeadlineExceededException.class);
         get(observer(kind).syncAsync(path)); // the observer can use another member
         assertThat(text(get(observer(kind).getDataAsync(path)).data())).isEqualTo("0 -");
     }
@@ -145,7 +144,7 @@ class BarrierConformanceIT extends RecipeSuite {
         get(client.syncAsync("/"));
         link.delay(Direction.TO_CLIENT, SHORT.dividedBy(3));
         assertThatThrownBy(() -> DistributedCyclicBarrier.on(client, path, 2).await(SHORT))
-                .isInstanceOf(BarrierTimeoutException.class);
+                .isInstanceOf(DeadlineExceededException.class);
         awaitWrites(kind, 1);
         assertThat(text(get(observer(kind).getDataAsync(path)).data())).isEqualTo("0 -");
     }
@@ -163,20 +162,21 @@ class BarrierConformanceIT extends RecipeSuite {
     void waitingSurvivesTheSession(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, BRIEF_SESSION);
-        DistributedBarrier.on(observer(kind), path).set(LIMIT);
-        CompletableFuture<Void> barrier = DistributedBarrier.on(client, path).awaitAsync(LIMIT);
+        DistributedBarrier.on(observer(kind), path).set();
+        CompletableFuture<Void> barrier =
+                inTime(DistributedBarrier.on(client, path).awaitAsync(LIMIT));
         DistributedCountDownLatch latch = DistributedCountDownLatch.on(observer(kind), path + "-latch");
-        latch.setCount(2, LIMIT);
+        latch.setCount(2);
         CompletableFuture<Void> counted =
-                DistributedCountDownLatch.on(client, path + "-latch").awaitAsync(LIMIT);
+                inTime(DistributedCountDownLatch.on(client, path + "-latch").awaitAsync(LIMIT));
         awaitAnswer(client);
         cut(link, client);
-        latch.countDown(LIMIT);
-        latch.countDown(LIMIT);
+        latch.countDown();
+        latch.countDown();
         loseSession(link, client);
         get(counted);
         assertThat(barrier).isNotDone();
-        DistributedBarrier.on(observer(kind), path).remove(LIMIT);
+        DistributedBarrier.on(observer(kind), path).remove();
         get(barrier);
     }
 
@@ -186,13 +186,13 @@ class BarrierConformanceIT extends RecipeSuite {
         var theirs = new org.apache.curator.framework.recipes.barriers.DistributedBarrier(curator(kind), path);
         DistributedBarrier ours = DistributedBarrier.on(client(kind), path);
         theirs.setBarrier();
-        CompletableFuture<Void> waiting = ours.awaitAsync(LIMIT);
-        assertThatThrownBy(() -> ours.await(SHORT)).isInstanceOf(BarrierTimeoutException.class);
+        CompletableFuture<Void> waiting = inTime(ours.awaitAsync(LIMIT));
+        assertThat(ours.await(SHORT)).isFalse();
         theirs.removeBarrier();
         get(waiting);
-        ours.set(LIMIT);
+        ours.set();
         assertThat(theirs.waitOnBarrier(100, TimeUnit.MILLISECONDS)).isFalse();
-        ours.remove(LIMIT);
+        ours.remove();
         assertThat(theirs.waitOnBarrier(60, TimeUnit.SECONDS)).isTrue();
     }
 
@@ -200,18 +200,18 @@ class BarrierConformanceIT extends RecipeSuite {
     @OnBackEnds(ensembles = true)
     void aLatchOpensAtZeroAndNotBefore(BackEnd kind) throws Exception {
         DistributedCountDownLatch latch = DistributedCountDownLatch.on(client(kind), path);
-        assertThatThrownBy(() -> latch.await(SHORT)).isInstanceOf(BarrierTimeoutException.class);
-        latch.setCount(3, LIMIT);
+        assertThat(latch.await(SHORT)).isFalse();
+        latch.setCount(3);
         CompletableFuture<Void> waiting =
-                DistributedCountDownLatch.on(client(kind), path).awaitAsync(LIMIT);
-        assertThat(latch.countDown(LIMIT)).isEqualTo(2);
-        assertThat(latch.countDown(LIMIT)).isEqualTo(1);
+                inTime(DistributedCountDownLatch.on(client(kind), path).awaitAsync(LIMIT));
+        assertThat(latch.countDown()).isEqualTo(2);
+        assertThat(latch.countDown()).isEqualTo(1);
         assertThat(get(latch.getCountAsync())).isEqualTo(1);
-        assertThatThrownBy(() -> latch.await(SHORT)).isInstanceOf(BarrierTimeoutException.class);
+        assertThat(latch.await(SHORT)).isFalse();
         assertThat(waiting).isNotDone();
-        assertThat(get(latch.countDownAsync(5, LIMIT))).isZero();
+        assertThat(get(latch.countDownAsync(5))).isZero();
         get(waiting);
-        latch.await(LIMIT);
+        assertThat(latch.await(LIMIT)).isTrue();
     }
 
     /**
@@ -222,14 +222,14 @@ class BarrierConformanceIT extends RecipeSuite {
     void aLatchWithoutACountStaysClosed(BackEnd kind) throws Exception {
         DistributedCountDownLatch latch = DistributedCountDownLatch.on(client(kind), path);
         CompletableFuture<Void> waiting =
-                DistributedCountDownLatch.on(client(kind), path).awaitAsync(LIMIT);
-        assertThatThrownBy(() -> latch.countDown(LIMIT)).isInstanceOf(CountNotSetException.class);
+                inTime(DistributedCountDownLatch.on(client(kind), path).awaitAsync(LIMIT));
+        assertThatThrownBy(() -> latch.countDown()).isInstanceOf(CountNotSetException.class);
         assertThatThrownBy(latch::getCount).isInstanceOf(CountNotSetException.class);
-        DistributedBarrier.on(observer(kind), path + "/below").set(LIMIT);
-        assertThatThrownBy(() -> latch.countDown(LIMIT)).isInstanceOf(CountNotSetException.class);
-        latch.setCount(1, LIMIT);
+        DistributedBarrier.on(observer(kind), path + "/below").set();
+        assertThatThrownBy(() -> latch.countDown()).isInstanceOf(CountNotSetException.class);
+        latch.setCount(1);
         assertThat(waiting).isNotDone();
-        assertThat(latch.countDown(LIMIT)).isZero();
+        assertThat(latch.countDown()).isZero();
         get(waiting);
     }
 
@@ -254,11 +254,11 @@ class BarrierConformanceIT extends RecipeSuite {
             }
             List<CompletableFuture<Void>> leaving = new ArrayList<>();
             for (DoubleBarrierEntry entry : entries.subList(0, 3)) {
-                leaving.add(entry.leaveAsync(LIMIT));
+                leaving.add(inTime(entry.leaveAsync(LIMIT)));
             }
             await().atMost(LIMIT).until(() -> children(kind, path).size() == 2);
             assertThat(leaving).noneMatch(CompletableFuture::isDone);
-            leaving.add(entries.get(3).leaveAsync(LIMIT));
+            leaving.add(inTime(entries.get(3).leaveAsync(LIMIT)));
             for (CompletableFuture<Void> left : leaving) {
                 get(left);
             }
@@ -299,7 +299,7 @@ class BarrierConformanceIT extends RecipeSuite {
                 leaving.add(DistributedDoubleBarrier.on(client, here, 4)
                         .enterAsync(LIMIT)
                         .thenCompose(entry -> {
-                            CompletableFuture<Void> left = entry.leaveAsync(LIMIT);
+                            CompletableFuture<Void> left = inTime(entry.leaveAsync(LIMIT));
                             entry.close();
                             return left;
                         }));
@@ -318,7 +318,7 @@ class BarrierConformanceIT extends RecipeSuite {
         CreateOptions ephemeral = CreateOptions.of(CreateMode.EPHEMERAL).withParents();
         get(observer(kind).createAsync(path + "/ready", bytes(""), ephemeral));
         DistributedDoubleBarrier barrier = DistributedDoubleBarrier.on(client(kind), path, 2);
-        assertThatThrownBy(() -> barrier.enter(SHORT)).isInstanceOf(BarrierTimeoutException.class);
+        assertThatThrownBy(() -> barrier.enter(SHORT)).isInstanceOf(DeadlineExceededException.class);
         awaitChildren(kind, path, 0);
         get(observer(kind).createAsync(path + "/ready", bytes(""), ephemeral));
         CompletableFuture<DoubleBarrierEntry> first = barrier.enterAsync(LIMIT);
@@ -436,7 +436,7 @@ class BarrierConformanceIT extends RecipeSuite {
                 DistributedDoubleBarrier.on(client(slow, LONG_SESSION), path, 2).enterAsync(LIMIT));
         recorder.clear();
         slow.delay(Direction.TO_CLIENT, SHORT);
-        CompletableFuture<Void> leaving = straggler.leaveAsync(LIMIT);
+        CompletableFuture<Void> leaving = inTime(straggler.leaveAsync(LIMIT));
         awaitChildren(kind, path, 2);
         get(observer(kind).deleteAsync(path + "/zzz"));
         await("its look").atMost(LIMIT).pollInterval(Duration.ofMillis(5)).until(() -> looksBehindItsWatch(recorder));
@@ -470,7 +470,7 @@ class BarrierConformanceIT extends RecipeSuite {
                 get(DistributedDoubleBarrier.on(client, path, 1).enterAsync(LIMIT));
         cut(link, client);
         long begun = System.nanoTime();
-        CompletableFuture<Void> leaving = entry.leaveAsync(LIMIT);
+        CompletableFuture<Void> leaving = inTime(entry.leaveAsync(LIMIT));
         await().atMost(LIMIT)
                 .until(() -> System.nanoTime() - begun > Duration.ofSeconds(2).toNanos());
         link.heal();
@@ -494,7 +494,7 @@ class BarrierConformanceIT extends RecipeSuite {
         CompletableFuture<DoubleBarrierEntry> second =
                 DistributedDoubleBarrier.on(client(kind), path, 2).enterAsync(LIMIT);
         get(first).close();
-        get(second).leave(LIMIT);
+        assertThat(get(second).leave(LIMIT)).isTrue();
         awaitChildren(kind, path, 0);
     }
 
@@ -517,7 +517,7 @@ class BarrierConformanceIT extends RecipeSuite {
         get(observer(kind).deleteAsync(member));
         get(leaver.syncAsync("/"));
         slow.hold(Direction.TO_CLIENT);
-        CompletableFuture<Void> leaving = other.leaveAsync(LIMIT);
+        CompletableFuture<Void> leaving = inTime(other.leaveAsync(LIMIT));
         awaitChildren(kind, path, 1);
         deaf.heal();
         awaitChildren(kind, path, 2);
@@ -562,7 +562,7 @@ class BarrierConformanceIT extends RecipeSuite {
                 }
                 List<CompletableFuture<Void>> leaving = new ArrayList<>();
                 for (DoubleBarrierEntry entry : entries) {
-                    leaving.add(entry.leaveAsync(LIMIT));
+                    leaving.add(inTime(entry.leaveAsync(LIMIT)));
                 }
                 for (CompletableFuture<Void> left : leaving) {
                     get(left);
@@ -606,12 +606,32 @@ class BarrierConformanceIT extends RecipeSuite {
                 assertThat(get(met)).isEqualTo(phase);
             }
         }
-        assertThatThrownBy(() -> parties.get(0).await(SHORT)).isInstanceOf(BarrierTimeoutException.class);
+        assertThatThrownBy(() -> parties.get(0).await(SHORT)).isInstanceOf(DeadlineExceededException.class);
         CompletableFuture<Long> two = parties.get(1).awaitAsync(LIMIT);
         CompletableFuture<Long> three = parties.get(2).awaitAsync(LIMIT);
         get(observer(kind).syncAsync("/"));
         assertThat(two).isNotDone();
         assertThat(parties.get(0).await(LIMIT)).isEqualTo(12);
         assertThat(get(two)).isEqualTo(get(three));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aLatchCountsDownFromItsInitialCount(BackEnd kind) throws Exception {
+        assertThat(DistributedCountDownLatch.on(client(kind), path, 0).await(LIMIT))
+                .isTrue();
+        DistributedCountDownLatch latch = DistributedCountDownLatch.on(client(kind), path, 2);
+        assertThat(latch.getCount()).isEqualTo(2);
+        assertThat(latch.await(SHORT)).isFalse();
+        assertThat(latch.countDown()).isEqualTo(1);
+        assertThat(DistributedCountDownLatch.on(client(kind), path, 2).countDown())
+                .isZero();
+        assertThat(latch.await(LIMIT)).isTrue();
+    }
+
+    /** Returns a future that fails if a wait has ended with its timeout. */
+    private static CompletableFuture<Void> inTime(CompletableFuture<Boolean> wait) {
+        return wait.thenAccept(
+                inTime -> assertThat(inTime).as("the wait has ended in time").isTrue());
     }
 }

@@ -87,7 +87,7 @@ class BlockedCallbacksIT extends RecipeSuite {
     void delayNoBlockingCall(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
         Mutex mutex = Mutex.on(client, path + "/lock");
-        client.awaitConnected(LIMIT);
+        assertThat(client.awaitConnected(LIMIT)).isTrue();
         blockCallbacks(client);
         long start = System.nanoTime();
         client.getData("/");
@@ -136,18 +136,16 @@ class BlockedCallbacksIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(slow = true, calm = true)
     void endNoUpdateLaterThanItsTimeout(BackEnd kind) throws Exception {
-        DistributedCounter counter = DistributedCounter.on(client(kind), path);
+        DistributedCounter counter = DistributedCounter.on(client(kind).withTimeout(Duration.ofSeconds(1)), path);
         closing(release::countDown);
-        CompletableFuture<Long> blocked = counter.updateAsync(
-                number -> {
-                    try {
-                        release.await();
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                    return number;
-                },
-                Duration.ofSeconds(1));
+        CompletableFuture<Long> blocked = counter.updateAsync(number -> {
+            try {
+                release.await();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            return number;
+        });
         await("the end of the call").atMost(PROMPT).until(blocked::isDone);
         assertThat(blocked).isCompletedExceptionally();
     }

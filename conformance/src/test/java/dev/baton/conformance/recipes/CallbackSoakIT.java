@@ -122,7 +122,7 @@ class CallbackSoakIT extends RecipeSuite {
         latch.addListener(leadership -> user.callback(client), reason -> user.callback(client));
         latch.start();
         Mutex mutex = Mutex.on(client, path + "/lock");
-        DistributedCounter counter = DistributedCounter.on(client, path + "/counter");
+        DistributedCounter counter = DistributedCounter.on(client.withTimeout(CALL_TIMEOUT), path + "/counter");
         repeat("lock of " + id, CALL_TIMEOUT, () -> {
             try (LockHandle lock = mutex.lock(CALL_TIMEOUT)) {
                 lock.addListener(state -> user.callback(client));
@@ -179,14 +179,12 @@ class CallbackSoakIT extends RecipeSuite {
 
     private void add(BatonClient client, DistributedCounter counter) throws InterruptedException {
         try {
-            counter.update(
-                    number -> {
-                        if (ThreadLocalRandom.current().nextInt(10) == 0) {
-                            user.callback(client);
-                        }
-                        return number + 1;
-                    },
-                    CALL_TIMEOUT);
+            counter.update(number -> {
+                if (ThreadLocalRandom.current().nextInt(10) == 0) {
+                    user.callback(client);
+                }
+                return number + 1;
+            });
             added.incrementAndGet();
         } catch (IllegalStateException | AssertionError e) {
             // thrown by the function: no change

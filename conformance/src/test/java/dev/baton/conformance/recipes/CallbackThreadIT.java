@@ -88,10 +88,10 @@ class CallbackThreadIT extends RecipeSuite {
                 () -> WorkQueue.on(client, path + "/work", QueueOrder.ARRIVAL).put(item));
         calls.put(
                 "counter",
-                () -> DistributedCounter.on(client, path + "/counter").add(1, LIMIT));
+                () -> DistributedCounter.on(client, path + "/counter").add(1));
         calls.put(
                 "value",
-                () -> NodeValue.on(client, path + "/value", DataCodec.UTF_8).set("x", LIMIT));
+                () -> NodeValue.on(client, path + "/value", DataCodec.UTF_8).set("x"));
         calls.put("ids", () -> IdAllocator.on(client, path + "/ids", 10).next());
         calls.put(
                 "once",
@@ -100,19 +100,19 @@ class CallbackThreadIT extends RecipeSuite {
         calls.put(
                 "config",
                 () -> ConfigStore.on(client, path + "/config")
-                        .publish(ConfigUpdate.of(Map.of("key", "value"), "operator", "a test"), LIMIT));
+                        .publish(ConfigUpdate.of(Map.of("key", "value"), "operator", "a test")));
         calls.put(
                 "semaphore",
                 () -> DistributedSemaphore.on(client, path + "/semaphore", 1).acquire(1, LIMIT));
         calls.put(
                 "barrier",
-                () -> DistributedBarrier.on(client, path + "/barrier").set(LIMIT));
+                () -> DistributedBarrier.on(client, path + "/barrier").set());
         calls.put(
                 "double barrier",
                 () -> DistributedDoubleBarrier.on(client, path + "/double", 1).enter(LIMIT));
         calls.put(
                 "countdown",
-                () -> DistributedCountDownLatch.on(client, path + "/countdown").setCount(1, LIMIT));
+                () -> DistributedCountDownLatch.on(client, path + "/countdown").setCount(1));
         calls.put(
                 "rendezvous",
                 () -> DistributedCyclicBarrier.on(client, path + "/rendezvous", 1)

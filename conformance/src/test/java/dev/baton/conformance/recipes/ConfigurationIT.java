@@ -67,10 +67,10 @@ class ConfigurationIT extends RecipeSuite {
     @OnBackEnds
     void theActiveVersionSurvivesTheDeletionOfItsZnode(BackEnd kind) throws Exception {
         ConfigStore store = ConfigStore.on(client(kind), path);
-        store.publish(update("a", "1"), LIMIT);
-        ConfigVersion second = store.publish(update("b", "2"), LIMIT);
-        ConfigVersion abandoned = get(store.stageAsync(update("b", "3"), Audience.percent(1), LIMIT));
-        get(store.unstageAsync(abandoned.number(), LIMIT));
+        store.publish(update("a", "1"));
+        ConfigVersion second = store.publish(update("b", "2"));
+        ConfigVersion abandoned = get(store.stageAsync(update("b", "3"), Audience.percent(1)));
+        get(store.unstageAsync(abandoned.number()));
         ConfigView view = closing(store.view());
         List<Long> received = Collections.synchronizedList(new ArrayList<>());
         closing(view.addListener(version -> received.add(version.number())));
@@ -78,14 +78,14 @@ class ConfigurationIT extends RecipeSuite {
         byte[] old = get(observer(kind).getDataAsync(path + "/current")).data();
         get(observer(kind).deleteAsync(path + "/current"));
         assertThat(get(store.currentAsync())).isEqualTo(second);
-        ConfigVersion next = store.publish(update("c", "4"), LIMIT);
+        ConfigVersion next = store.publish(update("c", "4"));
         assertThat(next.number()).isEqualTo(4);
         assertThat(next.values()).isEqualTo(Map.of("a", "1", "b", "2", "c", "4"));
         await("next").atMost(LIMIT).until(() -> view.version().equals(next));
         await().atMost(LIMIT).until(() -> received.equals(List.of(2L, 4L)));
 
         get(observer(kind).setDataAsync(path + "/current", old));
-        ConfigVersion last = store.publish(update("d", "5"), LIMIT);
+        ConfigVersion last = store.publish(update("d", "5"));
         assertThat(last.number()).as("the first free number").isEqualTo(5);
         assertThat(last.values()).isEqualTo(Map.of("a", "1", "b", "2", "d", "5"));
     }
@@ -94,20 +94,20 @@ class ConfigurationIT extends RecipeSuite {
     @OnBackEnds
     void theHistoryRemovesOldVersionsButNotTheActiveOne(BackEnd kind) throws Exception {
         ConfigStore store = ConfigStore.on(client(kind), path).withHistoryMax(2);
-        ConfigVersion first = store.publish(update("a", "1"), LIMIT);
+        ConfigVersion first = store.publish(update("a", "1"));
         for (int i = 0; i < 4; i++) {
-            ConfigVersion staged = get(store.stageAsync(update("a", "staged"), Audience.percent(1), LIMIT));
-            get(store.unstageAsync(staged.number(), LIMIT));
+            ConfigVersion staged = get(store.stageAsync(update("a", "staged"), Audience.percent(1)));
+            get(store.unstageAsync(staged.number()));
         }
         await("the newest versions and the active one")
                 .atMost(LIMIT)
                 .until(() -> get(store.versionNumbersAsync()).equals(List.of(1L, 4L, 5L)));
         assertThat(get(store.currentAsync())).isEqualTo(first);
-        store.publish(update("a", "2"), LIMIT);
+        store.publish(update("a", "2"));
         await("the newest versions")
                 .atMost(LIMIT)
                 .until(() -> get(store.versionNumbersAsync()).equals(List.of(5L, 6L)));
-        assertThatThrownBy(() -> store.rollback(1, "ann", "back", LIMIT)).isInstanceOf(ConfigRefusedException.class);
+        assertThatThrownBy(() -> store.rollback(1, "ann", "back")).isInstanceOf(ConfigRefusedException.class);
     }
 
     @ParameterizedTest
@@ -116,13 +116,12 @@ class ConfigurationIT extends RecipeSuite {
         FaultProxy link = link(kind);
         BatonClient client = client(link, LONG_SESSION);
         ConfigStore store = ConfigStore.on(client, path);
-        store.publish(update("a", "1"), LIMIT);
+        store.publish(update("a", "1"));
         cut(link, client);
         long startNanos = System.nanoTime();
-        assertThatThrownBy(() -> store.publish(update("a", "2"), Duration.ofSeconds(1)))
-                .isInstanceOf(DeadlineExceededException.class);
-        assertThatThrownBy(() -> store.rollback(1, "ann", "back", Duration.ofSeconds(1)))
-                .isInstanceOf(DeadlineExceededException.class);
+        ConfigStore hasty = ConfigStore.on(client.withTimeout(Duration.ofSeconds(1)), path);
+        assertThatThrownBy(() -> hasty.publish(update("a", "2"))).isInstanceOf(DeadlineExceededException.class);
+        assertThatThrownBy(() -> hasty.rollback(1, "ann", "back")).isInstanceOf(DeadlineExceededException.class);
         assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(Duration.ofSeconds(10));
     }
 
@@ -131,15 +130,16 @@ class ConfigurationIT extends RecipeSuite {
     @OnBackEnds
     void aPublicationWithoutASuccessfulAttemptEndsWithItsTimeout(BackEnd kind) throws Exception {
         ConfigStore faster = ConfigStore.on(client(kind), path);
-        ConfigStore store = ConfigStore.on(client(kind), path).withValidator(version -> {
-            try {
-                faster.publish(update("b", "" + version.number()), LIMIT);
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
-        });
+        ConfigStore store = ConfigStore.on(client(kind).withTimeout(Duration.ofMillis(200)), path)
+                .withValidator(version -> {
+                    try {
+                        faster.publish(update("b", "" + version.number()));
+                    } catch (InterruptedException e) {
+                        throw new IllegalStateException(e);
+                    }
+                });
         for (int i = 0; i < 5; i++) {
-            assertThatThrownBy(() -> store.publish(update("a", "1"), Duration.ofMillis(200)))
+            assertThatThrownBy(() -> store.publish(update("a", "1")))
                     .isInstanceOfAny(DeadlineExceededException.class, OutcomeUnknownException.class);
         }
         assertThat(get(faster.currentAsync()).values()).doesNotContainKey("a");
@@ -170,14 +170,14 @@ class ConfigurationIT extends RecipeSuite {
         List<Object> received = Collections.synchronizedList(new ArrayList<>());
         closing(view.addListener(
                 received::add, failure -> received.add(failure.version().number())));
-        store.publish(TYPE.toUpdate(new Tax(19), "ann", "to begin with"), LIMIT);
+        store.publish(TYPE.toUpdate(new Tax(19), "ann", "to begin with"));
         await("a value").atMost(LIMIT).until(() -> view.value().isPresent());
-        ConfigVersion bad = store.publish(update("percent", "many"), LIMIT);
+        ConfigVersion bad = store.publish(update("percent", "many"));
         await("a failure").atMost(LIMIT).until(() -> view.failure().isPresent());
         assertThat(view.value()).contains(new Tax(19));
         assertThat(view.version().number()).isEqualTo(1);
         assertThat(view.failure().orElseThrow().version()).isEqualTo(bad);
-        assertThatThrownBy(() -> store.withValidator(TYPE::validate).publish(update("percent", "few"), LIMIT))
+        assertThatThrownBy(() -> store.withValidator(TYPE::validate).publish(update("percent", "few")))
                 .isInstanceOf(ConfigRefusedException.class);
 
         await("a file").atMost(LIMIT).until(() -> Files.exists(file));
@@ -187,7 +187,7 @@ class ConfigurationIT extends RecipeSuite {
                 closing(ConfigStore.on(client(dead, LONG_SESSION), path).view(TYPE, file));
         assertThat(cold.value()).contains(new Tax(19));
 
-        store.publish(update("percent", "7"), LIMIT);
+        store.publish(update("percent", "7"));
         await("a valid value").atMost(LIMIT).until(() -> view.value().equals(Optional.of(new Tax(7))));
         assertThat(view.failure()).isEmpty();
         await().atMost(LIMIT).until(() -> received.equals(List.of(new Tax(19), 2L, new Tax(7))));

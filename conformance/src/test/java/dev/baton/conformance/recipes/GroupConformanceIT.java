@@ -194,21 +194,21 @@ class GroupConformanceIT extends RecipeSuite {
         });
         assertThat(get(store.currentAsync())).isEqualTo(ConfigVersion.NONE);
         assertThat(get(store.versionNumbersAsync())).isEmpty();
-        ConfigVersion first = store.publish(ConfigUpdate.of(Map.of("a", "1", "b", "2"), "ann", "to begin with"), LIMIT);
+        ConfigVersion first = store.publish(ConfigUpdate.of(Map.of("a", "1", "b", "2"), "ann", "to begin with"));
         assertThat(first.number()).isEqualTo(1);
-        assertThatThrownBy(() -> store.publish(update("a", "wrong"), LIMIT)).isInstanceOf(ConfigRefusedException.class);
+        assertThatThrownBy(() -> store.publish(update("a", "wrong"))).isInstanceOf(ConfigRefusedException.class);
         ConfigVersion second =
-                store.publish(ConfigUpdate.of(Map.of("c", "3"), "bob", "later").withRemoved("a"), LIMIT);
+                store.publish(ConfigUpdate.of(Map.of("c", "3"), "bob", "later").withRemoved("a"));
         assertThat(second.values()).isEqualTo(Map.of("b", "2", "c", "3"));
         assertThat(second.since(first))
                 .extracting(ConfigVersion.Difference::key)
                 .containsExactly("a", "c");
-        ConfigVersion third = store.rollback(1, "ann", "back", LIMIT);
+        ConfigVersion third = store.rollback(1, "ann", "back");
         assertThat(third.values()).isEqualTo(first.values());
         assertThat(get(store.versionNumbersAsync())).containsExactly(1L, 2L, 3L);
         assertThat(get(store.versionAsync(2))).isEqualTo(second);
         assertThat(get(store.currentAsync())).isEqualTo(third);
-        assertThatThrownBy(() -> store.rollback(9, "ann", "back", LIMIT)).isInstanceOf(ConfigRefusedException.class);
+        assertThatThrownBy(() -> store.rollback(9, "ann", "back")).isInstanceOf(ConfigRefusedException.class);
     }
 
     /** Two clients publish at the same time, and their connections break in the middle of replies. */
@@ -223,8 +223,8 @@ class GroupConformanceIT extends RecipeSuite {
         List<CompletableFuture<ConfigVersion>> publications = new ArrayList<>();
         for (int i = 0; i < 16; i++) {
             links.get(i % 2).cutAfterBytes(Direction.TO_CLIENT, i * 29L);
-            publications.add(stores.get(0).publishAsync(update("k" + i, "left"), LIMIT));
-            publications.add(stores.get(1).publishAsync(update("m" + i, "right"), LIMIT));
+            publications.add(stores.get(0).publishAsync(update("k" + i, "left")));
+            publications.add(stores.get(1).publishAsync(update("m" + i, "right")));
             get(publications.get(2 * i));
         }
         List<Long> numbers = new ArrayList<>();
@@ -248,10 +248,10 @@ class GroupConformanceIT extends RecipeSuite {
         closing(view.addListener(version -> received.add(version.number())));
         assertThat(get(view.ready())).isEqualTo(ConfigVersion.NONE);
         ConfigStore store = ConfigStore.on(observer(kind), path);
-        store.publish(update("a", "1"), LIMIT);
+        store.publish(update("a", "1"));
         await().atMost(LIMIT).until(() -> view.version().number() == 1);
         cut(link, client);
-        store.publish(update("a", "2"), LIMIT);
+        store.publish(update("a", "2"));
         assertThat(view.version().number()).isEqualTo(1);
         loseSession(link, client);
         await().atMost(LIMIT).until(() -> view.version().number() == 2);
@@ -272,7 +272,7 @@ class GroupConformanceIT extends RecipeSuite {
     @OnBackEnds
     void aViewReadsTheConfigurationWhenTheServerAllowsItAgain(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
-        ConfigVersion first = ConfigStore.on(observer(kind), path).publish(update("a", "1"), LIMIT);
+        ConfigVersion first = ConfigStore.on(observer(kind), path).publish(update("a", "1"));
         String current = path + "/current";
         get(observer(kind).setAclAsync(current, List.of(new Acl(Perms.ADMIN, AclId.ANYONE))));
         get(client.syncAsync(current));

@@ -88,8 +88,8 @@ class ListenerErrorsIT extends RecipeSuite {
         for (String name : List.of("first", "second")) {
             closing(ProcessGroup.on(client, path + "/group").join(name, bytes("")));
             closing(ServiceDiscovery.on(client, path).register(ServiceInstance.of("service", name, "host", 1)));
-            ConfigStore.on(client, path + "/config").publish(publication(name), LIMIT);
-            get(NodeValue.on(client, path + "/value", DataCodec.UTF_8).setAsync(name, LIMIT));
+            ConfigStore.on(client, path + "/config").publish(publication(name));
+            get(NodeValue.on(client, path + "/value", DataCodec.UTF_8).setAsync(name));
             await(name)
                     .atMost(LIMIT)
                     .untilAsserted(() -> assertThat(told)
@@ -110,7 +110,7 @@ class ListenerErrorsIT extends RecipeSuite {
         closing(store.subscribe(
                 ConfigInstance.of("one"),
                 version -> failIf(version.values().get("key").equals("bad"))));
-        ConfigVersion bad = get(store.stageAsync(publication("bad"), Audience.ALL, LIMIT));
+        ConfigVersion bad = get(store.stageAsync(publication("bad"), Audience.ALL));
         Acknowledgements said = get(store.awaitAppliedAsync(bad.number(), 0, LIMIT));
         await("its word")
                 .atMost(LIMIT)
@@ -118,8 +118,8 @@ class ListenerErrorsIT extends RecipeSuite {
                         .failed()
                         .isEmpty());
         assertThat(said.applied()).isEmpty();
-        get(store.unstageAsync(bad.number(), LIMIT));
-        ConfigVersion good = store.publish(publication("good"), LIMIT);
+        get(store.unstageAsync(bad.number()));
+        ConfigVersion good = store.publish(publication("good"));
         assertThat(get(store.awaitAppliedAsync(good.number(), 1, LIMIT)).applied())
                 .hasSize(1);
     }
@@ -131,14 +131,12 @@ class ListenerErrorsIT extends RecipeSuite {
         ConfigStore refusing = ConfigStore.on(client, path).withValidator(version -> {
             throw error();
         });
-        assertThatThrownBy(() -> get(refusing.publishAsync(publication("x"), LIMIT)))
+        assertThatThrownBy(() -> get(refusing.publishAsync(publication("x"))))
                 .hasCauseInstanceOf(ConfigRefusedException.class);
         NodeValue<String> value = NodeValue.on(client, path + "/value", DataCodec.UTF_8);
-        assertThatThrownBy(() -> get(value.updateAsync(
-                        before -> {
-                            throw error();
-                        },
-                        LIMIT)))
+        assertThatThrownBy(() -> get(value.updateAsync(before -> {
+                    throw error();
+                })))
                 .hasCauseInstanceOf(NoClassDefFoundError.class);
     }
 

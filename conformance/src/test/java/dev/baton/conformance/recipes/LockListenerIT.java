@@ -113,7 +113,7 @@ class LockListenerIT extends RecipeSuite {
         DistributedReadWriteLock lock = DistributedReadWriteLock.on(client, path, observed);
         LockHandle writer = lock.writeLock().lock(LIMIT);
         assertThat(lock.readLock().tryLock()).isEmpty();
-        LockHandle reader = get(lock.downgradeAsync(writer, LIMIT));
+        LockHandle reader = get(lock.downgradeAsync(writer));
         // the writer's release and the reader's acquisition can be reported in either order
         await("both")
                 .atMost(LIMIT)

@@ -51,7 +51,7 @@ class LockResumptionIT extends RecipeSuite {
         assertThat(get(former.lost())).isEqualTo(LostReason.CLIENT_CLOSED);
 
         BatonClient second = resume(on, file);
-        LockHandle handle = get(Mutex.on(second, path).resumeAsync(former.fencingToken(), LIMIT));
+        LockHandle handle = get(Mutex.on(second, path).resumeAsync(former.fencingToken()));
         assertThat(handle.fencingToken()).isEqualTo(former.fencingToken());
         assertThat(handle.path()).isEqualTo(former.path());
         assertThat(handle.sessionId()).isEqualTo(former.sessionId());
@@ -71,10 +71,10 @@ class LockResumptionIT extends RecipeSuite {
         BatonClient holder = client(on);
         LockHandle held = Mutex.on(holder, path).lock(LIMIT);
         Mutex other = Mutex.on(client(on), path);
-        assertThatThrownBy(() -> get(other.resumeAsync(held.fencingToken(), LIMIT)))
+        assertThatThrownBy(() -> get(other.resumeAsync(held.fencingToken())))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(LockLostException.class);
-        assertThatThrownBy(() -> get(other.resumeAsync(held.fencingToken() - 1, LIMIT)))
+        assertThatThrownBy(() -> get(other.resumeAsync(held.fencingToken() - 1)))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(LockLostException.class);
         assertHeld(held);

@@ -52,9 +52,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 class NodeFieldReportsIT extends RecipeSuite {
     private Map<String, CompletableFuture<?>> callsOn(BatonClient client) {
         Map<String, CompletableFuture<?>> calls = new LinkedHashMap<>();
-        calls.put("counter add", DistributedCounter.on(client, path).addAsync(1, LIMIT));
+        calls.put("counter add", DistributedCounter.on(client, path).addAsync(1));
         calls.put("counter get", DistributedCounter.on(client, path).getAsync());
-        calls.put("value set", NodeValue.on(client, path, DataCodec.UTF_8).setAsync("x", LIMIT));
+        calls.put("value set", NodeValue.on(client, path, DataCodec.UTF_8).setAsync("x"));
         calls.put("id", IdAllocator.on(client, path, 10).nextAsync());
         calls.put(
                 "once",
@@ -64,7 +64,7 @@ class NodeFieldReportsIT extends RecipeSuite {
                 "rate",
                 DistributedRateLimiter.on(client, path, DistributedRateLimiter.Rate.perSecond(10))
                         .acquireAsync(LIMIT));
-        calls.put("barrier set", DistributedBarrier.on(client, path).setAsync(LIMIT));
+        calls.put("barrier set", DistributedBarrier.on(client, path).setAsync());
         calls.put("barrier", DistributedBarrier.on(client, path).awaitAsync(LIMIT));
         calls.put("double barrier", DistributedDoubleBarrier.on(client, path, 2).enterAsync(LIMIT));
         calls.put("latch", DistributedCountDownLatch.on(client, path).awaitAsync(LIMIT));
@@ -83,9 +83,7 @@ class NodeFieldReportsIT extends RecipeSuite {
         calls.put("join", ProcessGroup.on(client, path).join("m", bytes("")).joined());
         calls.put("keep", PersistentNode.open(client, path, bytes("")).created());
         calls.put("group", ProcessGroup.on(client, path).view().ready());
-        calls.put(
-                "publish",
-                ConfigStore.on(client, path).publishAsync(ConfigUpdate.of(Map.of("a", "1"), "a", "b"), LIMIT));
+        calls.put("publish", ConfigStore.on(client, path).publishAsync(ConfigUpdate.of(Map.of("a", "1"), "a", "b")));
         calls.put("config", ConfigStore.on(client, path).currentAsync());
         ConfigStore store = ConfigStore.on(client, path);
         calls.put("config view", store.view().ready());
@@ -126,8 +124,8 @@ class NodeFieldReportsIT extends RecipeSuite {
     @OnBackEnds
     void noWatchOutlivesWhatIsClosed(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
-        DistributedBarrier.on(client, path).set(LIMIT);
-        CompletableFuture<Void> waiting = DistributedBarrier.on(client, path).awaitAsync(LIMIT);
+        DistributedBarrier.on(client, path).set();
+        CompletableFuture<Boolean> waiting = DistributedBarrier.on(client, path).awaitAsync(LIMIT);
         var watching = NodeValue.on(client, path + "/value", DataCodec.UTF_8).addListener(value -> {});
         var view = ServiceDiscovery.on(client, path).view("s");
         var registration = ServiceDiscovery.on(client, path).register(ServiceInstance.of("s", "i", "h", 1));

@@ -13,7 +13,6 @@ import dev.baton.recipes.node.NodeValue;
 import dev.baton.recipes.node.NodeValue.Versioned;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.FaultProxy.Direction;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +23,6 @@ import org.apache.curator.framework.recipes.shared.SharedValue;
 import org.apache.curator.framework.recipes.shared.VersionedValue;
 import org.apache.curator.retry.RetryNTimes;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests {@link NodeValue} on both servers, and with a znode that Curator's recipes also use. */
 class NodeValueIT extends RecipeSuite {
@@ -43,8 +41,8 @@ class NodeValueIT extends RecipeSuite {
         assertThat(one.get()).isEmpty();
         List<CompletableFuture<Integer>> updates = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            updates.add(one.updateAsync(NodeValueIT::next, LIMIT));
-            updates.add(other.updateAsync(NodeValueIT::next, LIMIT));
+            updates.add(one.updateAsync(NodeValueIT::next));
+            updates.add(other.updateAsync(NodeValueIT::next));
         }
         List<Integer> results = new ArrayList<>();
         for (CompletableFuture<Integer> update : updates) {
@@ -82,11 +80,11 @@ class NodeValueIT extends RecipeSuite {
         FaultProxy link = link(kind);
         BatonClient client = client(link, LONG_SESSION);
         NodeValue<String> value = NodeValue.on(client, path, DataCodec.UTF_8);
-        value.set("0", LIMIT);
+        value.set("0");
         link.hold(Direction.TO_CLIENT);
-        CompletableFuture<Integer> before = value.updateAsync(old -> "1", LIMIT).thenApply(Integer::valueOf);
-        CompletableFuture<Void> one = value.setAsync("one", LIMIT);
-        CompletableFuture<Void> two = value.setAsync("two", LIMIT);
+        CompletableFuture<Integer> before = value.updateAsync(old -> "1").thenApply(Integer::valueOf);
+        CompletableFuture<Void> one = value.setAsync("one");
+        CompletableFuture<Void> two = value.setAsync("two");
         link.heal();
         get(before);
         get(one);
@@ -98,48 +96,13 @@ class NodeValueIT extends RecipeSuite {
         Versioned<String> read = value.getVersioned();
         link.hold(Direction.TO_CLIENT);
         CompletableFuture<Boolean> unrelated = value.compareAndSetAsync(new Versioned<>(Optional.empty(), 0), "x");
-        CompletableFuture<Boolean> third = value.compareAndSetAsync(read, "three", LIMIT);
-        CompletableFuture<Boolean> fourth = value.compareAndSetAsync(read, "four", LIMIT);
+        CompletableFuture<Boolean> third = value.compareAndSetAsync(read, "three");
+        CompletableFuture<Boolean> fourth = value.compareAndSetAsync(read, "four");
         link.heal();
         assertThat(get(unrelated)).isFalse();
         assertThat(get(third)).isTrue();
         assertThat(get(fourth)).isFalse();
         assertThat(value.get()).contains("three");
-    }
-
-    /**
-     * Both calls wait for the same write, but each has its own timeout. The proxy can hold back the reply to that write
-     * too late, but not each time.
-     */
-    @ParameterizedTest
-    @EnumSource(value = BackEnd.class, names = "BATON")
-    void aCallEndsInTimeTogetherWithOneThatHasMoreTime(BackEnd kind) throws Exception {
-        FaultProxy link = link(kind);
-        NodeValue<String> value = NodeValue.on(client(link, LONG_SESSION), path, DataCodec.UTF_8);
-        boolean waitedLonger = false;
-        for (int attempt = 0; attempt < 5 && !waitedLonger; attempt++) {
-            waitedLonger = waitsLongerThanABriefCall(value, link);
-        }
-        assertThat(waitedLonger).isTrue();
-    }
-
-    /** Returns whether a call with more time still waits when a brief call for the same write has ended. */
-    private static boolean waitsLongerThanABriefCall(NodeValue<String> value, FaultProxy link) throws Exception {
-        value.set("0", LIMIT);
-        link.hold(Direction.TO_CLIENT);
-        CompletableFuture<CompletableFuture<Void>> between = value.setAsync("1", LIMIT)
-                .thenApply(done -> {
-                    link.hold(Direction.TO_CLIENT);
-                    return value.setAsync("brief", Duration.ofMillis(100));
-                });
-        CompletableFuture<Void> patient = value.setAsync("patient", LIMIT);
-        link.heal();
-        CompletableFuture<Void> brief = get(between);
-        await().atMost(LIMIT.dividedBy(2)).until(brief::isDone);
-        boolean waits = !patient.isDone();
-        link.heal();
-        get(patient);
-        return waits;
     }
 
     @ParameterizedTest
@@ -152,17 +115,17 @@ class NodeValueIT extends RecipeSuite {
         List<Optional<Integer>> values = new CopyOnWriteArrayList<>();
         var registration = observed.addListener(values::add);
         await("the current state").atMost(LIMIT).until(() -> values.equals(List.of(Optional.empty())));
-        writer.set(1, LIMIT);
+        writer.set(1);
         await().atMost(LIMIT).until(() -> values.contains(Optional.of(1)));
         cut(link, client);
-        writer.set(2, LIMIT);
+        writer.set(2);
         loseSession(link, client);
         await().atMost(LIMIT).until(() -> values.contains(Optional.of(2)));
-        writer.set(3, LIMIT);
+        writer.set(3);
         await().atMost(LIMIT).until(() -> values.contains(Optional.of(3)));
         assertThat(values).containsExactly(Optional.empty(), Optional.of(1), Optional.of(2), Optional.of(3));
         registration.close();
-        writer.set(4, LIMIT);
+        writer.set(4);
         get(client.syncAsync("/"));
         assertThat(values).hasSize(4);
     }
@@ -226,15 +189,15 @@ class NodeValueIT extends RecipeSuite {
         assertThat(first.value()).contains(0);
         theirs.setValue(bytes("1"));
         assertThat(ours.get()).contains(1);
-        assertThat(ours.compareAndSet(first, 9, LIMIT)).isFalse();
+        assertThat(ours.compareAndSet(first, 9)).isFalse();
         VersionedValue<byte[]> second = theirs.getVersionedValue();
-        ours.set(2, LIMIT);
+        ours.set(2);
         await().atMost(LIMIT).until(() -> text(theirs.getValue()).equals("2"));
         assertThat(theirs.trySetValue(second, bytes("9"))).isFalse();
 
         List<CompletableFuture<Integer>> steps = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
-            steps.add(ours.updateAsync(NodeValueIT::next, LIMIT));
+            steps.add(ours.updateAsync(NodeValueIT::next));
             VersionedValue<byte[]> now = theirs.getVersionedValue();
             while (!theirs.trySetValue(now, NUMBER.encode(NUMBER.decode(now.getValue()) + 1))) {
                 now = theirs.getVersionedValue();

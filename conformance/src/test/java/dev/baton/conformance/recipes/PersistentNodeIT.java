@@ -77,7 +77,7 @@ class PersistentNodeIT extends RecipeSuite {
         assertThat(node.awaitCreated(LIMIT)).isTrue();
         assertThat(node.path()).isEqualTo(path);
         assertThat(text(kind, path)).isEqualTo("one");
-        assertThat(node.setData(bytes("two"), LIMIT)).isTrue();
+        assertThat(node.setData(bytes("two"))).isTrue();
         long first = node.fencingToken();
         loseSession(link, client);
         awaitLaterThan(first, node);

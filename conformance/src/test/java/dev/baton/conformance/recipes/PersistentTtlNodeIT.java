@@ -89,7 +89,7 @@ class PersistentTtlNodeIT extends RecipeSuite {
         loseSession(link, client);
         await().atMost(LIMIT).until(node::isPresent);
         assertThat(node.fencingToken()).isEqualTo(token);
-        assertThat(node.setData(bytes("b"), LIMIT)).isTrue();
+        assertThat(node.setData(bytes("b"))).isTrue();
         assertThat(data(kind)).isEqualTo("b");
         deleteAll(kind);
         await().atMost(LIMIT).until(() -> node.isPresent() && node.fencingToken() > token);

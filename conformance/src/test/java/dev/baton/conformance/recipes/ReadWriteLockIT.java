@@ -73,7 +73,7 @@ class ReadWriteLockIT extends RecipeSuite {
         LockHandle writer = lock.writeLock().lock(LIMIT);
         CompletableFuture<LockHandle> waitingWriter = other.writeLock().lockAsync(LIMIT);
         awaitChildren(kind, path, 2);
-        LockHandle reader = get(lock.downgradeAsync(writer, LIMIT));
+        LockHandle reader = get(lock.downgradeAsync(writer));
         awaitChildren(kind, path, 2);
         assertHeld(reader);
         assertThat(writer.isHeld()).isFalse();
@@ -99,7 +99,7 @@ class ReadWriteLockIT extends RecipeSuite {
         CompletableFuture<LockHandle> waitingWriter = lock.writeLock().lockAsync(LIMIT);
         awaitChildren(kind, path, 2);
         LockHandle reader =
-                get(DistributedReadWriteLock.on(client.namespace("/"), path).downgradeAsync(writer, LIMIT));
+                get(DistributedReadWriteLock.on(client.namespace("/"), path).downgradeAsync(writer));
         get(writer.releaseAsync());
         get(client.syncAsync(path));
         assertHeld(reader);
@@ -114,12 +114,12 @@ class ReadWriteLockIT extends RecipeSuite {
         DistributedReadWriteLock lock = DistributedReadWriteLock.on(client(kind), path);
         LockHandle writer = lock.writeLock().lock(LIMIT);
         get(observer(kind).deleteAsync(writer.path()));
-        assertThatThrownBy(() -> get(lock.downgradeAsync(writer, LIMIT)))
+        assertThatThrownBy(() -> get(lock.downgradeAsync(writer)))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(LockLostException.class);
         awaitChildren(kind, path, 0);
         LockHandle reader = lock.readLock().lock(LIMIT);
-        assertThatThrownBy(() -> lock.downgradeAsync(reader, LIMIT)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> lock.downgradeAsync(reader)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @ParameterizedTest
@@ -130,7 +130,7 @@ class ReadWriteLockIT extends RecipeSuite {
         for (int round = 0; round < 12; round++) {
             LockHandle writer = lock.writeLock().lock(LIMIT);
             link.cutAfterBytes(Direction.TO_CLIENT, round * 11L);
-            LockHandle reader = get(lock.downgradeAsync(writer, LIMIT));
+            LockHandle reader = get(lock.downgradeAsync(writer));
             assertThat(reader.fencingToken()).isGreaterThan(writer.fencingToken());
             get(reader.releaseAsync());
         }
@@ -227,7 +227,7 @@ class ReadWriteLockIT extends RecipeSuite {
             try (LockHandle handle = side.lock(LIMIT)) {
                 room.visit(writes);
                 if (writes && random.nextBoolean()) {
-                    LockHandle reader = get(lock.downgradeAsync(handle, LIMIT));
+                    LockHandle reader = get(lock.downgradeAsync(handle));
                     room.visit(false);
                     reader.release();
                 }

@@ -119,11 +119,13 @@ abstract class RecipeSuite {
     final BatonClient client(FaultProxy link, Duration sessionTimeout, RequestListener listener) {
         return closing(BatonClient.connect(ClientOptions.of(link.connectString())
                 .withSessionTimeout(sessionTimeout)
+                .withOperationTimeout(LIMIT)
                 .withRequestListener(listener)));
     }
 
     final BatonClient client(String servers, Duration sessionTimeout) {
-        return closing(BatonClient.connect(ClientOptions.of(servers).withSessionTimeout(sessionTimeout)));
+        return closing(BatonClient.connect(
+                ClientOptions.of(servers).withSessionTimeout(sessionTimeout).withOperationTimeout(LIMIT)));
     }
 
     final CuratorFramework curator(BackEnd on) {

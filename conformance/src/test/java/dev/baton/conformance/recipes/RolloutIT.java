@@ -85,25 +85,26 @@ class RolloutIT extends RecipeSuite {
         ConfigStore store = ConfigStore.on(client(kind), path);
         ConfigView active = closing(store.view());
         List<Instance> fleet = fleet(store);
-        ConfigVersion first = store.publish(update("one"), LIMIT);
+        ConfigVersion first = store.publish(update("one"));
         Acknowledgements all = get(store.awaitAppliedAsync(first.number(), 1, LIMIT));
-        assertThat(all.all()).hasSize(INSTANCES);
-        ConfigVersion second = get(store.stageAsync(update("two"), Audience.labelled("canary"), LIMIT));
+        assertThat(all.applied()).hasSize(INSTANCES);
+        ConfigVersion second = get(store.stageAsync(update("two"), Audience.labelled("canary")));
         Acknowledgements some = get(store.awaitAppliedAsync(second.number(), 1, LIMIT));
         assertThat(some.applied()).extracting(one -> one.instance().id()).containsExactly("pod-0", "pod-1");
         assertThat(withVersion(fleet, second)).isEqualTo(2);
         assertThat(withVersion(fleet, first)).isEqualTo(INSTANCES - 2);
         assertThat(get(store.currentAsync())).isEqualTo(first);
         assertThat(active.version()).isEqualTo(first);
-        assertThatThrownBy(() -> store.publish(update("three"), LIMIT)).isInstanceOf(ConfigRefusedException.class);
-        assertThat(get(store.unstageAsync(second.number(), LIMIT))).isEqualTo(first);
+        assertThatThrownBy(() -> store.publish(update("three"))).isInstanceOf(ConfigRefusedException.class);
+        assertThat(get(store.unstageAsync(second.number()))).isEqualTo(first);
         await("the active version").atMost(LIMIT).until(() -> withVersion(fleet, first) == INSTANCES);
-        assertThatThrownBy(() -> get(store.promoteAsync(second.number(), LIMIT)))
+        assertThatThrownBy(() -> get(store.promoteAsync(second.number())))
                 .hasCauseInstanceOf(ConfigRefusedException.class);
-        ConfigVersion third = get(store.stageAsync(update("three"), Audience.percent(50), LIMIT));
+        ConfigVersion third = get(store.stageAsync(update("three"), Audience.percent(50)));
         assertThat(third.number()).isEqualTo(3);
-        assertThat(get(store.promoteAsync(third.number(), LIMIT))).isEqualTo(third);
-        get(store.awaitAppliedAsync(third.number(), 1, LIMIT));
+        assertThat(get(store.promoteAsync(third.number()))).isEqualTo(third);
+        assertThat(get(store.awaitAppliedAsync(third.number(), 1, LIMIT)).isApplied(1))
+                .isTrue();
         assertThat(withVersion(fleet, third)).isEqualTo(INSTANCES);
         assertThat(get(store.versionNumbersAsync())).containsExactly(1L, 2L, 3L);
         assertThat(get(store.versionAsync(2))).isEqualTo(second);
@@ -114,8 +115,9 @@ class RolloutIT extends RecipeSuite {
     void aRollOutFollowsItsPlanAndRollsBackAfterFailures(BackEnd kind) throws Exception {
         ConfigStore store = ConfigStore.on(client(kind), path);
         List<Instance> fleet = fleet(store);
-        ConfigVersion first = store.publish(update("one"), LIMIT);
-        get(store.awaitAppliedAsync(first.number(), 1, LIMIT));
+        ConfigVersion first = store.publish(update("one"));
+        assertThat(get(store.awaitAppliedAsync(first.number(), 1, LIMIT)).isApplied(1))
+                .isTrue();
         // a percentage of a few instances is sometimes empty
         RolloutPlan plan = RolloutPlan.percentages(LIMIT, 30, 60, 100).withEmptyAudienceAllowed(true);
         RolloutResult good = store.rollOut(update("good"), plan);
@@ -127,7 +129,9 @@ class RolloutIT extends RecipeSuite {
         assertThat(bad.reason()).contains("bad is bad");
         assertThat(get(store.currentAsync())).isEqualTo(good.version());
         assertThat(get(store.stagedAsync())).isEmpty();
-        get(store.awaitAppliedAsync(good.version().number(), 1, LIMIT));
+        assertThat(get(store.awaitAppliedAsync(good.version().number(), 1, LIMIT))
+                        .isApplied(1))
+                .isTrue();
         assertThat(fleet).allMatch(one -> !one.applied.contains("bad"));
         // no instance replies, so the timeout rolls the version back
         for (Instance instance : fleet) {
@@ -135,7 +139,9 @@ class RolloutIT extends RecipeSuite {
         }
         ConfigSubscriber silent = closing(store.subscribe(ConfigInstance.of("silent"), version -> {}));
         get(silent.joined());
-        get(store.awaitAppliedAsync(good.version().number(), 1, LIMIT));
+        assertThat(get(store.awaitAppliedAsync(good.version().number(), 1, LIMIT))
+                        .isApplied(1))
+                .isTrue();
         silent.close();
         awaitChildren(kind, path + "/acks", 0);
         CreateOptions persistent = CreateOptions.of(CreateMode.PERSISTENT).withParents();
@@ -161,8 +167,9 @@ class RolloutIT extends RecipeSuite {
         ConfigSubscriber other = closing(store.subscribe(ConfigInstance.of("other"), version -> {}));
         get(canary.joined());
         get(other.joined());
-        ConfigVersion first = store.publish(update("harmless"), LIMIT);
-        get(store.awaitAppliedAsync(first.number(), 1, LIMIT));
+        ConfigVersion first = store.publish(update("harmless"));
+        assertThat(get(store.awaitAppliedAsync(first.number(), 1, LIMIT)).isApplied(1))
+                .isTrue();
         RolloutPlan plan = RolloutPlan.of(Duration.ofSeconds(2), Audience.labelled("canary"), Audience.ALL);
         RolloutResult result = store.rollOut(update("deadly"), plan);
         assertThat(result.promoted()).isFalse();
@@ -198,13 +205,14 @@ class RolloutIT extends RecipeSuite {
         ConfigInstance self = ConfigInstance.of("one");
         Instance before = new Instance();
         before.subscriber = closing(store.subscribe(self, file, before::apply));
-        ConfigVersion good = store.publish(update("good"), LIMIT);
-        get(store.awaitAppliedAsync(good.number(), 1, LIMIT));
+        ConfigVersion good = store.publish(update("good"));
+        assertThat(get(store.awaitAppliedAsync(good.number(), 1, LIMIT)).isApplied(1))
+                .isTrue();
         await("file")
                 .atMost(LIMIT)
                 .until(() ->
                         Files.exists(file) && text(Files.readAllBytes(file)).contains("good"));
-        ConfigVersion bad = store.publish(update("bad"), LIMIT);
+        ConfigVersion bad = store.publish(update("bad"));
         await("refusal")
                 .atMost(LIMIT)
                 .until(() -> get(store.awaitAppliedAsync(bad.number(), 0, LIMIT))

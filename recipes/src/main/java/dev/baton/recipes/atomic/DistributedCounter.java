@@ -9,7 +9,6 @@ import dev.baton.recipes.internal.statemachine.CasLoop;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.node.MalformedValueException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongUnaryOperator;
 
@@ -41,7 +40,7 @@ import java.util.function.LongUnaryOperator;
  *       unknown outcome if a write was under way.
  * </ul>
  *
- * <p>Methods without a timeout use {@link BatonClient#operationTimeout()}.
+ * <p>Each change ends after the {@linkplain BatonClient#withTimeout timeout of the client}.
  */
 public final class DistributedCounter {
     private final BatchedNodeUpdater updater;
@@ -123,48 +122,27 @@ public final class DistributedCounter {
      * @throws ArithmeticException if the new number is too large or too small for the format
      */
     public long add(long delta) throws InterruptedException {
-        return add(delta, client().operationTimeout());
-    }
-
-    /** Does the same as {@link #add(long)} within a time. */
-    public long add(long delta, Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client(), () -> addAsync(delta, timeout));
+        return RecipeUtils.await(client(), () -> addAsync(delta));
     }
 
     /** Does the same as {@link #add(long)} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<Long> addAsync(long delta) {
-        return addAsync(delta, client().operationTimeout());
-    }
-
-    /** Does the same as {@link #add(long, Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<Long> addAsync(long delta, Duration timeout) {
-        return change("add", number -> Math.addExact(number, delta), timeout);
+        return change("add", number -> Math.addExact(number, delta));
     }
 
     /** Replaces the number, whatever it is. */
     public void set(long value) throws InterruptedException {
-        set(value, client().operationTimeout());
-    }
-
-    /** Does the same as {@link #set(long)} within a time. */
-    public void set(long value, Duration timeout) throws InterruptedException {
-        RecipeUtils.await(client(), () -> setAsync(value, timeout));
+        RecipeUtils.await(client(), () -> setAsync(value));
     }
 
     /** Does the same as {@link #set(long)} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<Void> setAsync(long value) {
-        return setAsync(value, client().operationTimeout());
-    }
-
-    /** Does the same as {@link #set(long, Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<Void> setAsync(long value, Duration timeout) {
         byte[] data = format.encode(value);
         return updater.callbacks()
-                .unwrappedResult(updater.change("set", snapshot -> data, CasLoop.WriteIdentity.REPEATABLE, timeout)
+                .unwrappedResult(updater.change(
+                                "set", snapshot -> data, CasLoop.WriteIdentity.REPEATABLE, client().operationTimeout())
                         .thenApply(outcome -> null));
     }
 
@@ -176,26 +154,15 @@ public final class DistributedCounter {
      * @return the new number
      */
     public long update(LongUnaryOperator function) throws InterruptedException {
-        return update(function, client().operationTimeout());
-    }
-
-    /** Does the same as {@link #update(LongUnaryOperator)} within a time. */
-    public long update(LongUnaryOperator function, Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client(), () -> updateAsync(function, timeout));
+        return RecipeUtils.await(client(), () -> updateAsync(function));
     }
 
     /** Does the same as {@link #update(LongUnaryOperator)} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<Long> updateAsync(LongUnaryOperator function) {
-        return updateAsync(function, client().operationTimeout());
-    }
-
-    /** Does the same as {@link #update(LongUnaryOperator, Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<Long> updateAsync(LongUnaryOperator function, Duration timeout) {
         return updater.callbacks()
-                .unwrappedResult(
-                        updater.changeByUser("update", edit(function), timeout).thenApply(this::valueAfter));
+                .unwrappedResult(updater.changeByUser("update", edit(function), client().operationTimeout())
+                        .thenApply(this::valueAfter));
     }
 
     /**
@@ -204,36 +171,26 @@ public final class DistributedCounter {
      * @return whether the number was the expected one
      */
     public boolean compareAndSet(long expected, long value) throws InterruptedException {
-        return compareAndSet(expected, value, client().operationTimeout());
-    }
-
-    /** Does the same as {@link #compareAndSet(long, long)} within a time. */
-    public boolean compareAndSet(long expected, long value, Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client(), () -> compareAndSetAsync(expected, value, timeout));
+        return RecipeUtils.await(client(), () -> compareAndSetAsync(expected, value));
     }
 
     /** Does the same as {@link #compareAndSet(long, long)} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<Boolean> compareAndSetAsync(long expected, long value) {
-        return compareAndSetAsync(expected, value, client().operationTimeout());
-    }
-
-    /** Does the same as {@link #compareAndSet(long, long, Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<Boolean> compareAndSetAsync(long expected, long value, Duration timeout) {
         byte[] data = format.encode(value);
         return updater.callbacks()
                 .unwrappedResult(updater.change(
                                 "compareAndSet",
                                 snapshot -> decode(snapshot) == expected ? data : null,
                                 CasLoop.WriteIdentity.AMBIGUOUS,
-                                timeout)
+                                client().operationTimeout())
                         .thenApply(BatchedNodeUpdater.Outcome::written));
     }
 
-    private CompletableFuture<Long> change(String verb, LongUnaryOperator function, Duration timeout) {
+    private CompletableFuture<Long> change(String verb, LongUnaryOperator function) {
         return updater.callbacks()
-                .unwrappedResult(updater.change(verb, edit(function), CasLoop.WriteIdentity.AMBIGUOUS, timeout)
+                .unwrappedResult(updater.change(
+                                verb, edit(function), CasLoop.WriteIdentity.AMBIGUOUS, client().operationTimeout())
                         .thenApply(this::valueAfter));
     }
 

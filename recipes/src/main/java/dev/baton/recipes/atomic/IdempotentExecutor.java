@@ -177,22 +177,22 @@ public final class IdempotentExecutor {
     }
 
     private void attempt(Storing storing, CreateOptions options, int number) {
-        client.transaction()
+        client.withTimeout(storing.requestTimeout())
+                .transaction()
                 .check(storing.lock().path())
                 .create(storing.path(), storing.value(), options)
-                .commitAsync(storing.requestTimeout())
+                .commitAsync()
                 .whenComplete((done, error) -> {
                     if (error == null) {
                         storing.stored().complete(new Result(storing.value(), false));
                     } else if (error instanceof NoNodeException missing && missing.opIndex() == 0) {
                         storing.stored().completeExceptionally(new ResultNotStoredException(context(storing), error));
                     } else if (error instanceof NoNodeException) {
-                        client.createAsync(
+                        client.withTimeout(storing.requestTimeout())
+                                .createAsync(
                                         ZnodePath.parent(storing.path()),
                                         null,
-                                        CreateOptions.of(CreateMode.CONTAINER)
-                                                .withParents()
-                                                .withTimeout(storing.requestTimeout()))
+                                        CreateOptions.of(CreateMode.CONTAINER).withParents())
                                 .whenComplete((made, ignored) -> again(storing, options, number, error));
                     } else if (error instanceof NodeExistsException || isUnknown(error)) {
                         lookUp(storing, options, number, error);

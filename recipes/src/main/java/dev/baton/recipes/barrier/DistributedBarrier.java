@@ -3,8 +3,6 @@ package dev.baton.recipes.barrier;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
-import dev.baton.client.DeleteOptions;
-import dev.baton.client.ReadOptions;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.data.CreateMode;
@@ -23,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * DistributedBarrier maintenance = DistributedBarrier.on(client, "/barriers/maintenance");
- * maintenance.set();                          // one client
- * maintenance.await(Duration.ofMinutes(10));  // the others
+ * maintenance.set();                                        // one client
+ * boolean open = maintenance.await(Duration.ofMinutes(10)); // the others
  * maintenance.remove();
  * }</pre>
  *
  * <ul>
- *   <li><b>Guarantee:</b> {@code await} returns only after the ensemble has confirmed that the barrier's znode does not
+ *   <li><b>Guarantee:</b> {@code await} returns true only after the ensemble has confirmed that the barrier's znode does not
  *       exist.
  *   <li><b>The connection breaks, or the session is lost:</b> {@code await} continues after the reconnection. The znode
  *       is persistent.
@@ -38,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>The client is closed:</b> calls fail with {@link dev.baton.client.error.ClientClosedException}.
  * </ul>
  *
- * <p>Curator's {@code DistributedBarrier} uses the same znode. {@code set} and {@code remove} without a timeout use
- * {@link BatonClient#operationTimeout()}.
+ * <p>Curator's {@code DistributedBarrier} uses the same znode. {@code set} and {@code remove} end after the
+ * {@linkplain BatonClient#withTimeout timeout of the client}.
  */
 public final class DistributedBarrier {
     private final BatonClient client;
@@ -59,27 +57,16 @@ public final class DistributedBarrier {
 
     /** Sets the barrier, if it is not set. */
     public void set() throws InterruptedException {
-        set(client.operationTimeout());
-    }
-
-    /** Does the same as {@link #set()} within a time. */
-    public void set(Duration timeout) throws InterruptedException {
-        RecipeUtils.await(client, () -> setAsync(timeout));
+        RecipeUtils.await(client, () -> setAsync());
     }
 
     /** Does the same as {@link #set()} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<Void> setAsync() {
-        return setAsync(client.operationTimeout());
-    }
-
-    /** Does the same as {@link #set(Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<Void> setAsync(Duration timeout) {
         CreateOptions options = CreateOptions.of(CreateMode.PERSISTENT).withParents();
         return callbacks.result(RecipeUtils.retry(
-                RecipeUtils.positive(timeout),
-                left -> RecipeUtils.ensureExists(client, path, new byte[0], options.withTimeout(left))));
+                client.operationTimeout(),
+                left -> RecipeUtils.ensureExists(client.withTimeout(left), path, new byte[0], options)));
     }
 
     /**
@@ -88,28 +75,18 @@ public final class DistributedBarrier {
      * the path.
      */
     public void remove() throws InterruptedException {
-        remove(client.operationTimeout());
-    }
-
-    /** Does the same as {@link #remove()} within a time. */
-    public void remove(Duration timeout) throws InterruptedException {
-        RecipeUtils.await(client, () -> removeAsync(timeout));
+        RecipeUtils.await(client, () -> removeAsync());
     }
 
     /** Does the same as {@link #remove()} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<Void> removeAsync() {
-        return removeAsync(client.operationTimeout());
-    }
-
-    /** Does the same as {@link #remove(Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<Void> removeAsync(Duration timeout) {
         AtomicReference<@Nullable Stat> first = new AtomicReference<>();
         return callbacks.result(RecipeUtils.retry(
-                RecipeUtils.positive(timeout),
-                left -> client.syncAsync(path, left)
-                        .thenCompose(synced -> client.existsAsync(path, ReadOptions.DEFAULT.withTimeout(left)))
+                client.operationTimeout(),
+                left -> client.withTimeout(left)
+                        .syncAsync(path)
+                        .thenCompose(synced -> client.withTimeout(left).existsAsync(path))
                         .thenCompose(found -> removeIfSame(first, found.orElse(null), left))));
     }
 
@@ -121,36 +98,28 @@ public final class DistributedBarrier {
             return CompletableFuture.completedFuture(null);
         }
         first.set(found);
-        return client.deleteAsync(path, DeleteOptions.DEFAULT.withTimeout(timeout))
+        return client.withTimeout(timeout)
+                .deleteAsync(path)
                 .exceptionally(error -> RecipeUtils.ignoring(NoNodeException.class, error));
     }
 
     /**
      * Waits until the barrier is not set.
      *
-     * @throws BarrierTimeoutException if it is still set after the timeout
+     * @return false if it is still set after the timeout
      */
-    public void await(Duration timeout) throws InterruptedException {
-        RecipeUtils.await(client, () -> awaitAsync(timeout));
+    @CheckReturnValue
+    public boolean await(Duration timeout) throws InterruptedException {
+        return RecipeUtils.await(client, () -> awaitAsync(timeout));
     }
 
     /** Does the same as {@link #await} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<Void> awaitAsync(Duration timeout) {
+    public CompletableFuture<Boolean> awaitAsync(Duration timeout) {
         RecipeUtils.positive(timeout);
-        CompletableFuture<Void> result = new CompletableFuture<>();
         var removal = NodeConditionWaiter.awaitAsync(
                 client, path, snapshot -> !snapshot.exists(), NodeOutput.Form.DATA, true);
-        RecipeUtils.forward(removal.thenApply(snapshot -> null), result);
-        RecipeUtils.onTimeout(
-                result,
-                timeout,
-                () -> result.completeExceptionally(new BarrierTimeoutException(
-                        RecipeUtils.context("await barrier", path, client),
-                        timeout,
-                        RecipeUtils.describeState(client))));
-        result.whenComplete((open, error) -> removal.cancel(false));
-        return callbacks.result(result);
+        return callbacks.result(RecipeUtils.endsInTime(removal, timeout));
     }
 
     @Override

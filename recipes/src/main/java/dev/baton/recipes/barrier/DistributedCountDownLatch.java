@@ -12,21 +12,21 @@ import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.node.MalformedValueException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * A latch that opens when clients have counted it down to zero. Thread-safe. It needs no closing.
  *
  * <pre>{@code
- * DistributedCountDownLatch loaded = DistributedCountDownLatch.on(client, "/latches/loaded");
- * loaded.setCount(3);                   // once
- * loaded.countDown();                   // each of three clients
- * loaded.await(Duration.ofMinutes(1));  // all who need the result
+ * DistributedCountDownLatch loaded = DistributedCountDownLatch.on(client, "/latches/loaded", 3);
+ * loaded.countDown();                                 // each of three clients
+ * boolean done = loaded.await(Duration.ofMinutes(1)); // all who need the result
  * }</pre>
  *
  * <ul>
- *   <li><b>Guarantee:</b> {@code await} returns only after the ensemble has confirmed a count of zero. A latch without
- *       a count is closed, and clients cannot count it down: {@link CountNotSetException}.
+ *   <li><b>Guarantee:</b> {@code await} returns true only after the ensemble has confirmed a count of zero. A latch with
+ *       neither a stored nor an initial count is closed, and clients cannot count it down: {@link CountNotSetException}.
  *   <li><b>The connection breaks, or the session is lost:</b> {@code await} continues after the reconnection. The count
  *       is persistent.
  *   <li><b>The reply is lost:</b> as for a {@link dev.baton.recipes.atomic.DistributedCounter}. A call never counts
@@ -34,19 +34,39 @@ import java.util.concurrent.CompletableFuture;
  *   <li><b>The client is closed:</b> calls fail with {@link dev.baton.client.error.ClientClosedException}.
  * </ul>
  *
- * <p>The data of the znode are the count in eight bytes, big-endian, as in a {@code DistributedCounter}. Methods
- * without a timeout use {@link BatonClient#operationTimeout()}.
+ * <p>The data of the znode are the count in eight bytes, big-endian, as in a {@code DistributedCounter}. Each change ends after the
+ * {@linkplain BatonClient#withTimeout timeout of the client}.
  */
 public final class DistributedCountDownLatch {
     private final BatchedNodeUpdater updater;
 
-    private DistributedCountDownLatch(BatonClient client, String path) {
+    /** The count while the znode has none. */
+    private final OptionalLong initialCount;
+
+    private DistributedCountDownLatch(BatonClient client, String path, OptionalLong initialCount) {
+        this.initialCount = initialCount;
         this.updater = new BatchedNodeUpdater(client, path);
     }
 
-    /** Returns the latch at a path. Sends no request. */
+    /** Returns the latch at a path, whose count a client sets with {@link #setCount}. Sends no request. */
     public static DistributedCountDownLatch on(BatonClient client, String path) {
-        return new DistributedCountDownLatch(client, path);
+        return new DistributedCountDownLatch(client, path, OptionalLong.empty());
+    }
+
+    /**
+     * Returns the latch at a path, with an initial count. Sends no request.
+     *
+     * @param count the count until a client counts down or calls {@link #setCount}. All clients must use the same number
+     */
+    public static DistributedCountDownLatch on(BatonClient client, String path, long count) {
+        return new DistributedCountDownLatch(client, path, OptionalLong.of(checked(count)));
+    }
+
+    private static long checked(long count) {
+        if (count < 0) {
+            throw new IllegalArgumentException("count is " + count + "; it must not be negative");
+        }
+        return count;
     }
 
     private BatonClient client() {
@@ -55,31 +75,20 @@ public final class DistributedCountDownLatch {
 
     /** Sets the count, whatever it is. */
     public void setCount(long count) throws InterruptedException {
-        setCount(count, client().operationTimeout());
-    }
-
-    /** Does the same as {@link #setCount(long)} within a time. */
-    public void setCount(long count, Duration timeout) throws InterruptedException {
-        RecipeUtils.await(client(), () -> setCountAsync(count, timeout));
+        RecipeUtils.await(client(), () -> setCountAsync(count));
     }
 
     /** Does the same as {@link #setCount(long)} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<Void> setCountAsync(long count) {
-        return setCountAsync(count, client().operationTimeout());
-    }
-
-    /** Does the same as {@link #setCount(long, Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<Void> setCountAsync(long count, Duration timeout) {
-        if (count < 0) {
-            throw new IllegalArgumentException("count is " + count + "; it must not be negative");
-        }
-        byte[] data = encode(count);
+        byte[] data = encode(checked(count));
         return updater.callbacks()
-                .unwrappedResult(
-                        updater.change("set count", snapshot -> data, CasLoop.WriteIdentity.REPEATABLE, timeout)
-                                .thenApply(outcome -> null));
+                .unwrappedResult(updater.change(
+                                "set count",
+                                snapshot -> data,
+                                CasLoop.WriteIdentity.REPEATABLE,
+                                client().operationTimeout())
+                        .thenApply(outcome -> null));
     }
 
     /**
@@ -89,34 +98,23 @@ public final class DistributedCountDownLatch {
      * @throws CountNotSetException if no client has set a count
      */
     public long countDown() throws InterruptedException {
-        return countDown(client().operationTimeout());
-    }
-
-    /** Does the same as {@link #countDown()} within a time. */
-    public long countDown(Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client(), () -> countDownAsync(timeout));
+        return RecipeUtils.await(client(), () -> countDownAsync());
     }
 
     /** Does the same as {@link #countDown()} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<Long> countDownAsync() {
-        return countDownAsync(client().operationTimeout());
+        return countDownAsync(1);
     }
 
-    /** Does the same as {@link #countDown(Duration)} and returns a future. */
+    /** Counts down by a number. Otherwise as {@link #countDown()}. */
+    public long countDown(long number) throws InterruptedException {
+        return RecipeUtils.await(client(), () -> countDownAsync(number));
+    }
+
+    /** Does the same as {@link #countDown(long)} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<Long> countDownAsync(Duration timeout) {
-        return countDownAsync(1, timeout);
-    }
-
-    /** Counts down by a number, within a time. Otherwise as {@link #countDown()}. */
-    public long countDown(long number, Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client(), () -> countDownAsync(number, timeout));
-    }
-
-    /** Does the same as {@link #countDown(long, Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<Long> countDownAsync(long number, Duration timeout) {
+    public CompletableFuture<Long> countDownAsync(long number) {
         if (number < 1) {
             throw new IllegalArgumentException("number is " + number + "; it must be positive");
         }
@@ -125,7 +123,7 @@ public final class DistributedCountDownLatch {
                                 "count down",
                                 snapshot -> countedDown(snapshot, number),
                                 CasLoop.WriteIdentity.AMBIGUOUS,
-                                timeout)
+                                client().operationTimeout())
                         .thenApply(outcome -> ByteBuffer.wrap(outcome.after()).getLong()));
     }
 
@@ -135,7 +133,8 @@ public final class DistributedCountDownLatch {
 
     private long countOf(NodeSnapshot snapshot, String operation) {
         if (snapshot.bytes().length == 0) {
-            throw new CountNotSetException(RecipeUtils.context(operation, updater.path(), client()));
+            return initialCount.orElseThrow(
+                    () -> new CountNotSetException(RecipeUtils.context(operation, updater.path(), client())));
         }
         return decode(snapshot);
     }
@@ -160,32 +159,25 @@ public final class DistributedCountDownLatch {
     /**
      * Waits until the count is zero.
      *
-     * @throws BarrierTimeoutException if the count is not zero after the timeout
+     * @return false if the count is not zero after the timeout
      */
-    public void await(Duration timeout) throws InterruptedException {
-        RecipeUtils.await(client(), () -> awaitAsync(timeout));
+    @CheckReturnValue
+    public boolean await(Duration timeout) throws InterruptedException {
+        return RecipeUtils.await(client(), () -> awaitAsync(timeout));
     }
 
     /** Does the same as {@link #await} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<Void> awaitAsync(Duration timeout) {
+    public CompletableFuture<Boolean> awaitAsync(Duration timeout) {
         RecipeUtils.positive(timeout);
-        CompletableFuture<Void> result = new CompletableFuture<>();
-        var zero = NodeConditionWaiter.awaitAsync(
-                client(), updater.path(), DistributedCountDownLatch::isOpen, NodeOutput.Form.DATA, true);
-        RecipeUtils.forward(zero.thenApply(snapshot -> null), result);
-        RecipeUtils.onTimeout(
-                result,
-                timeout,
-                () -> result.completeExceptionally(new BarrierTimeoutException(
-                        RecipeUtils.context("await latch", updater.path(), client()),
-                        timeout,
-                        RecipeUtils.describeState(client()))));
-        result.whenComplete((open, error) -> zero.cancel(false));
-        return updater.callbacks().result(result);
+        var zero = NodeConditionWaiter.awaitAsync(client(), updater.path(), this::isOpen, NodeOutput.Form.DATA, true);
+        return updater.callbacks().result(RecipeUtils.endsInTime(zero, timeout));
     }
 
-    private static boolean isOpen(NodeSnapshot snapshot) {
+    private boolean isOpen(NodeSnapshot snapshot) {
+        if (snapshot.bytes().length == 0) {
+            return initialCount.equals(OptionalLong.of(0));
+        }
         return snapshot.bytes().length == Long.BYTES
                 && ByteBuffer.wrap(snapshot.bytes()).getLong() <= 0;
     }

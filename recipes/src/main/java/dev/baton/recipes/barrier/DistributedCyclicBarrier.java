@@ -131,7 +131,7 @@ public final class DistributedCyclicBarrier {
      * Arrives at the barrier and waits until all parties have arrived.
      *
      * @return the number of the phase that has ended; the first one is 0
-     * @throws BarrierTimeoutException if a party is missing after the timeout
+     * @throws DeadlineExceededException if a party is missing after the timeout
      */
     public long await(Duration timeout) throws InterruptedException {
         return RecipeUtils.await(client, () -> awaitAsync(timeout));
@@ -158,8 +158,7 @@ public final class DistributedCyclicBarrier {
             if (cause instanceof OutcomeUnknownException) {
                 removeArrival(id, phase[0], false, timeout, result);
             } else if (cause instanceof DeadlineExceededException) {
-                result.completeExceptionally(
-                        timedOut(timeout, "this client could not arrive; " + RecipeUtils.describeState(client)));
+                result.completeExceptionally(timedOut(timeout, "this client could not arrive"));
             } else if (cause != null) {
                 result.completeExceptionally(cause);
             } else {
@@ -227,7 +226,7 @@ public final class DistributedCyclicBarrier {
                     if (met != null && met) {
                         result.complete(phase);
                     } else if (met != null) {
-                        result.completeExceptionally(timedOut(timeout, "a party is missing"));
+                        result.completeExceptionally(timedOut(timeout, "not all parties have arrived"));
                     } else if (error != null && RecipeUtils.isFinal(RecipeUtils.unwrapped(error))) {
                         result.completeExceptionally(RecipeUtils.unwrapped(error));
                     } else {
@@ -238,8 +237,8 @@ public final class DistributedCyclicBarrier {
                 });
     }
 
-    private BarrierTimeoutException timedOut(Duration timeout, String situation) {
-        return new BarrierTimeoutException(RecipeUtils.context("await barrier", path, client), timeout, situation);
+    private DeadlineExceededException timedOut(Duration timeout, String missing) {
+        return RecipeUtils.waitedTooLong("await barrier", path, client, missing, timeout);
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.baton.recipes.barrier;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import java.time.Duration;
@@ -60,7 +61,7 @@ public final class DistributedDoubleBarrier {
     /**
      * Enters the barrier and waits until all members have entered. An interrupt removes the entry.
      *
-     * @throws BarrierTimeoutException if a member is missing after the timeout
+     * @throws DeadlineExceededException if a member is missing after the timeout
      */
     @CheckReturnValue
     public DoubleBarrierEntry enter(Duration timeout) throws InterruptedException {

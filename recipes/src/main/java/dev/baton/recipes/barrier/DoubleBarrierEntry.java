@@ -75,10 +75,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
         RecipeUtils.onTimeout(
                 entry.entered,
                 timeout,
-                () -> entry.entered.completeExceptionally(new BarrierTimeoutException(
-                        RecipeUtils.context("enter barrier", path, client),
-                        timeout,
-                        "a member is missing; " + RecipeUtils.describeState(client))));
+                () -> entry.entered.completeExceptionally(RecipeUtils.waitedTooLong(
+                        "enter barrier", path, client, "not all members have entered", timeout)));
         entry.node.established().whenComplete((done, error) -> {
             if (error != null) {
                 entry.entered.completeExceptionally(RecipeUtils.unwrapped(error));
@@ -208,15 +206,15 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     /**
      * Leaves the barrier and waits until all members have left.
      *
-     * @throws BarrierTimeoutException if a member is still present after the timeout. This client has left in any case
+     * @return false if a member is still present after the timeout. This client has left in any case
      */
-    public void leave(Duration timeout) throws InterruptedException {
-        RecipeUtils.await(client, () -> leaveAsync(timeout));
+    public boolean leave(Duration timeout) throws InterruptedException {
+        return RecipeUtils.await(client, () -> leaveAsync(timeout));
     }
 
     /** Does the same as {@link #leave} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<Void> leaveAsync(Duration timeout) {
+    public CompletableFuture<Boolean> leaveAsync(Duration timeout) {
         RecipeUtils.positive(timeout);
         CompletableFuture<Void> result = new CompletableFuture<>();
         CompletableFuture<Remains> departure = new CompletableFuture<>();
@@ -240,17 +238,11 @@ public final class DoubleBarrierEntry implements AutoCloseable {
                 result.complete(null);
             }
         });
-        RecipeUtils.onTimeout(
-                result,
-                timeout,
-                () -> result.completeExceptionally(new BarrierTimeoutException(
-                        RecipeUtils.context("leave barrier", path, client),
-                        timeout,
-                        "other members are still present")));
+
         // After a timeout, this member still removes ready: the znode of a dead member ends with its session.
         result.whenComplete(
                 (done, error) -> RecipeUtils.onTimeout(departure, cleanUpLimit(), () -> departure.cancel(false)));
-        return callbacks.result(result);
+        return callbacks.result(RecipeUtils.endsInTime(result, timeout));
     }
 
     /**

@@ -162,15 +162,16 @@ final class ConfigStateUpdater {
             return;
         }
         byte[] json = ConfigStateJson.write(state);
-        Transaction change = snapshot.exists()
-                ? client.transaction().setData(current(), json, snapshot.version())
-                : client.transaction().create(current(), json);
+        Transaction change = client.withTimeout(attempt.requestTimeout()).transaction();
+        change = snapshot.exists()
+                ? change.setData(current(), json, snapshot.version())
+                : change.create(current(), json);
         change = change.setData(history.path(), VersionHistory.mark(state.current()), -1);
         ConfigVersion version = next.version();
         if (next.isNew()) {
             change = change.create(history.path(version.number()), VersionJson.write(version));
         }
-        change.commitAsync(attempt.requestTimeout()).whenComplete((done, error) -> {
+        change.commitAsync().whenComplete((done, error) -> {
             if (error == null) {
                 attempt.result().complete(version);
             } else if (next.isNew() && error instanceof BatonException known && known.applied() == Applied.UNKNOWN) {
@@ -227,10 +228,10 @@ final class ConfigStateUpdater {
 
     private CompletableFuture<Void> createParents(Duration timeout) {
         return RecipeUtils.unwrapFailures(RecipeUtils.ensureExists(
-                client,
+                client.withTimeout(timeout),
                 history.path(),
                 new byte[0],
-                CreateOptions.of(CreateMode.PERSISTENT).withParents().withTimeout(timeout)));
+                CreateOptions.of(CreateMode.PERSISTENT).withParents()));
     }
 
     private ConfigState parse(NodeSnapshot snapshot) {

@@ -2,8 +2,6 @@ package dev.baton.recipes.config;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.internal.CallbackFuture;
-import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +35,7 @@ import java.util.function.UnaryOperator;
  * all other updates fail with {@link ConfigRefusedException}. {@link #stage}, {@link #changeAudience}, {@link #promote}
  * and {@link #unstage} are its steps, for tools. Instances take part by {@link #subscribe}.
  *
- * <p>Methods without a timeout use {@link BatonClient#operationTimeout()}.
+ * <p>Each change ends after the {@linkplain BatonClient#withTimeout timeout of the client}.
  */
 public final class ConfigStore {
     private static final int HISTORY_MAX_DEFAULT = 1_000;
@@ -79,25 +77,14 @@ public final class ConfigStore {
      * @throws ConfigRefusedException if the validator rejects the result, or another version is being rolled out
      */
     public ConfigVersion publish(ConfigUpdate update) throws InterruptedException {
-        return publish(update, timeout());
-    }
-
-    /** Does the same as {@link #publish(ConfigUpdate)} within a time. */
-    public ConfigVersion publish(ConfigUpdate update, Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> publishAsync(update, timeout));
+        return RecipeUtils.await(updater.client(), () -> publishAsync(update));
     }
 
     /** Does the same as {@link #publish(ConfigUpdate)} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<ConfigVersion> publishAsync(ConfigUpdate update) {
-        return publishAsync(update, timeout());
-    }
-
-    /** Does the same as {@link #publish(ConfigUpdate, Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<ConfigVersion> publishAsync(ConfigUpdate update, Duration timeout) {
         String id = UUID.randomUUID().toString();
-        return prunedAfter(updater.change(timeout, now -> {
+        return prunedAfter(updater.change(timeout(), now -> {
             ConfigVersion next = next(now, update.author(), update.reason(), id, update::applyTo);
             return new ConfigStateUpdater.Next(new ConfigState(next, next.number(), null), next, true);
         }));
@@ -110,26 +97,14 @@ public final class ConfigStore {
      *     {@link #publish(ConfigUpdate)}
      */
     public ConfigVersion rollback(long number, String author, String reason) throws InterruptedException {
-        return rollback(number, author, reason, timeout());
-    }
-
-    /** Does the same as {@link #rollback(long, String, String)} within a time. */
-    public ConfigVersion rollback(long number, String author, String reason, Duration timeout)
-            throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> rollbackAsync(number, author, reason, timeout));
+        return RecipeUtils.await(updater.client(), () -> rollbackAsync(number, author, reason));
     }
 
     /** Does the same as {@link #rollback(long, String, String)} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<ConfigVersion> rollbackAsync(long number, String author, String reason) {
-        return rollbackAsync(number, author, reason, timeout());
-    }
-
-    /** Does the same as {@link #rollback(long, String, String, Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<ConfigVersion> rollbackAsync(long number, String author, String reason, Duration timeout) {
         String id = UUID.randomUUID().toString();
-        long nanos = RecipeTimer.boundedNanos(RecipeUtils.positive(timeout));
+        long nanos = timeout().toNanos();
         long startNanos = System.nanoTime();
         return prunedAfter(RecipeUtils.unwrapFailures(updater.history()
                 .version(number, RecipeUtils.requestLimit(nanos))
@@ -198,10 +173,13 @@ public final class ConfigStore {
     /** Does the same as {@link #rollOut} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<RolloutResult> rollOutAsync(ConfigUpdate update, RolloutPlan plan) {
+        // each write can take as long as a step, so that a short outage does not leave the version staged
+        ConfigStateUpdater patient =
+                new ConfigStateUpdater(updater.client().withTimeout(plan.stepTimeout()), updater.path());
+        ConfigStore steps = new ConfigStore(patient, validator, historyMax);
         return updater.callbacks()
-                .unwrappedResult(CallbackFuture.sourceOf(
-                                stageAsync(update, plan.audiences().get(0), plan.stepTimeout()))
-                        .thenCompose(version -> RolloutDriver.start(this, updater, version, plan)));
+                .unwrappedResult(steps.stageAsync(update, plan.audiences().get(0))
+                        .thenCompose(version -> RolloutDriver.start(steps, updater, version, plan)));
     }
 
     /** Returns the version that is being rolled out. */
@@ -222,25 +200,14 @@ public final class ConfigStore {
      * @throws ConfigRefusedException for the reasons of {@link #publish(ConfigUpdate)}
      */
     public ConfigVersion stage(ConfigUpdate update, Audience audience) throws InterruptedException {
-        return stage(update, audience, timeout());
-    }
-
-    /** Does the same as {@link #stage(ConfigUpdate, Audience)} within a time. */
-    public ConfigVersion stage(ConfigUpdate update, Audience audience, Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> stageAsync(update, audience, timeout));
+        return RecipeUtils.await(updater.client(), () -> stageAsync(update, audience));
     }
 
     /** Does the same as {@link #stage(ConfigUpdate, Audience)} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<ConfigVersion> stageAsync(ConfigUpdate update, Audience audience) {
-        return stageAsync(update, audience, timeout());
-    }
-
-    /** Does the same as {@link #stage(ConfigUpdate, Audience, Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<ConfigVersion> stageAsync(ConfigUpdate update, Audience audience, Duration timeout) {
         String id = UUID.randomUUID().toString();
-        return prunedAfter(updater.change(timeout, now -> {
+        return prunedAfter(updater.change(timeout(), now -> {
             ConfigVersion next = next(now, update.author(), update.reason(), id, update::applyTo);
             StagedVersion staged = new StagedVersion(next, audience);
             return new ConfigStateUpdater.Next(new ConfigState(now.current(), next.number(), staged), next, true);
@@ -253,24 +220,13 @@ public final class ConfigStore {
      * @throws ConfigRefusedException if the version is not staged
      */
     public ConfigVersion changeAudience(long number, Audience audience) throws InterruptedException {
-        return changeAudience(number, audience, timeout());
-    }
-
-    /** Does the same as {@link #changeAudience(long, Audience)} within a time. */
-    public ConfigVersion changeAudience(long number, Audience audience, Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> changeAudienceAsync(number, audience, timeout));
+        return RecipeUtils.await(updater.client(), () -> changeAudienceAsync(number, audience));
     }
 
     /** Does the same as {@link #changeAudience(long, Audience)} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<ConfigVersion> changeAudienceAsync(long number, Audience audience) {
-        return changeAudienceAsync(number, audience, timeout());
-    }
-
-    /** Does the same as {@link #changeAudience(long, Audience, Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<ConfigVersion> changeAudienceAsync(long number, Audience audience, Duration timeout) {
-        return updater.callbacks().result(updater.change(timeout, now -> {
+        return updater.callbacks().result(updater.change(timeout(), now -> {
             ConfigVersion version = requireStaged(now, number);
             ConfigState next = new ConfigState(now.current(), now.last(), new StagedVersion(version, audience));
             return new ConfigStateUpdater.Next(next, version, false);
@@ -283,24 +239,13 @@ public final class ConfigStore {
      * @throws ConfigRefusedException if the version is not staged
      */
     public ConfigVersion promote(long number) throws InterruptedException {
-        return promote(number, timeout());
-    }
-
-    /** Does the same as {@link #promote(long)} within a time. */
-    public ConfigVersion promote(long number, Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> promoteAsync(number, timeout));
+        return RecipeUtils.await(updater.client(), () -> promoteAsync(number));
     }
 
     /** Does the same as {@link #promote(long)} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<ConfigVersion> promoteAsync(long number) {
-        return promoteAsync(number, timeout());
-    }
-
-    /** Does the same as {@link #promote(long, Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<ConfigVersion> promoteAsync(long number, Duration timeout) {
-        return updater.callbacks().result(updater.change(timeout, now -> {
+        return updater.callbacks().result(updater.change(timeout(), now -> {
             if (now.staged() == null && now.current().number() == number) {
                 return new ConfigStateUpdater.Next(null, now.current(), false);
             }
@@ -316,24 +261,13 @@ public final class ConfigStore {
      * @throws ConfigRefusedException if the version is already active for all instances
      */
     public ConfigVersion unstage(long number) throws InterruptedException {
-        return unstage(number, timeout());
-    }
-
-    /** Does the same as {@link #unstage(long)} within a time. */
-    public ConfigVersion unstage(long number, Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> unstageAsync(number, timeout));
+        return RecipeUtils.await(updater.client(), () -> unstageAsync(number));
     }
 
     /** Does the same as {@link #unstage(long)} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<ConfigVersion> unstageAsync(long number) {
-        return unstageAsync(number, timeout());
-    }
-
-    /** Does the same as {@link #unstage(long, Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<ConfigVersion> unstageAsync(long number, Duration timeout) {
-        return updater.callbacks().result(updater.change(timeout, now -> {
+        return updater.callbacks().result(updater.change(timeout(), now -> {
             if (now.current().number() == number) {
                 throw updater.refused("version " + number + " is active for all instances", null);
             }
@@ -346,9 +280,9 @@ public final class ConfigStore {
      * Waits until a fraction of the instances that see a version have applied it.
      *
      * @param fraction 0 to 1; at least one instance must see the version
-     * @return the acknowledgements of these instances
+     * @return the acknowledgements that are known at the end. {@link Acknowledgements#isApplied} is false if the time
+     *     was up before
      * @throws ConfigRefusedException if no instance can see the version any more
-     * @throws dev.baton.client.error.DeadlineExceededException if the time is up
      */
     public Acknowledgements awaitApplied(long number, double fraction, Duration timeout) throws InterruptedException {
         return RecipeUtils.await(updater.client(), () -> awaitAppliedAsync(number, fraction, timeout));

@@ -1,6 +1,5 @@
 package dev.baton.recipes.config;
 
-import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
@@ -65,10 +64,8 @@ final class RolloutDriver {
             LOG.info("roll-out number={} {} step={} reason={}", version.number(), act, machine.step(), reason);
             switch (act) {
                 case STAGE -> stage();
-                case PROMOTE ->
-                    end(CallbackFuture.sourceOf(store.promoteAsync(version.number(), plan.stepTimeout())), true);
-                case ROLL_BACK ->
-                    end(CallbackFuture.sourceOf(store.unstageAsync(version.number(), plan.stepTimeout())), false);
+                case PROMOTE -> end(store.promoteAsync(version.number()), true);
+                case ROLL_BACK -> end(store.unstageAsync(version.number()), false);
             }
         }
     }
@@ -81,8 +78,7 @@ final class RolloutDriver {
                 plan.stepTimeout(),
                 () -> serial.execute(() -> fail("step " + step + " took too long: "
                         + (count == null ? "no instance is known to see the version" : count))));
-        CallbackFuture.sourceOf(store.changeAudienceAsync(
-                        version.number(), plan.audiences().get(step), plan.stepTimeout()))
+        store.changeAudienceAsync(version.number(), plan.audiences().get(step))
                 .whenComplete((done, error) -> serial.execute(() -> {
                     if (error != null) {
                         fail("step " + step + " failed: " + error.getMessage());

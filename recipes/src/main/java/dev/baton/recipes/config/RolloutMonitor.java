@@ -1,7 +1,5 @@
 package dev.baton.recipes.config;
 
-import dev.baton.client.error.Applied;
-import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.ChildrenCache;
@@ -14,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -111,8 +110,11 @@ final class RolloutMonitor implements AutoCloseable {
 
     static CompletableFuture<Acknowledgements> await(
             ConfigStateUpdater updater, long number, double fraction, Duration timeout) {
+        RecipeUtils.positive(timeout);
         CompletableFuture<Acknowledgements> result = new CompletableFuture<>();
+        AtomicReference<Acknowledgements> known = new AtomicReference<>(new Acknowledgements(number, List.of()));
         Consumer<Report> listener = report -> {
+            known.set(report.acknowledgements());
             if (!report.visible()) {
                 result.completeExceptionally(
                         updater.refused("version " + number + " is not visible to any instance any more", null));
@@ -123,14 +125,7 @@ final class RolloutMonitor implements AutoCloseable {
         RolloutMonitor monitor =
                 new RolloutMonitor(updater, number, listener, () -> result.completeExceptionally(updater.closed()));
         result.whenComplete((done, error) -> monitor.close());
-        RecipeUtils.onTimeout(
-                result,
-                RecipeUtils.positive(timeout),
-                () -> result.completeExceptionally(new DeadlineExceededException(
-                        RecipeUtils.context("configure", updater.path(), updater.client()),
-                        Applied.NO,
-                        false,
-                        "not enough instances have applied the version")));
+        RecipeUtils.onTimeout(result, timeout, () -> result.complete(known.get()));
         return result;
     }
 }

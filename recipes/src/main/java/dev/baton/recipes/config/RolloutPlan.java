@@ -38,7 +38,7 @@ public final class RolloutPlan {
     /**
      * Returns a plan that shows a version to one audience after the other.
      *
-     * @param stepTimeout the version is rolled back if a step takes longer
+     * @param stepTimeout the version is rolled back if a step takes longer; at most a year
      * @param audiences each should include the one before
      */
     public static RolloutPlan of(Duration stepTimeout, Audience... audiences) {

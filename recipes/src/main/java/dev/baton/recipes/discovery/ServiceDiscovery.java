@@ -2,7 +2,6 @@ package dev.baton.recipes.discovery;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.DeleteOptions;
 import dev.baton.client.NodeData;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.ClientHooks;
@@ -12,7 +11,6 @@ import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.CasLoop;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * A registry of services below a path, compatible with Curator's. Thread-safe; needs no {@code close}.
  *
  * <p>A service calls {@link #register} for itself and {@link #view} for each service that it calls. The other methods
- * are for tools, and for services that do not run Baton. Methods without a timeout use
- * {@link BatonClient#operationTimeout()}.
+ * are for tools, and for services that do not run Baton. Each change ends after the
+ * {@linkplain BatonClient#withTimeout timeout of the client}.
  */
 public final class ServiceDiscovery {
     private final BatonClient client;
@@ -106,23 +104,12 @@ public final class ServiceDiscovery {
      * it. Replaces an instance with the same id.
      */
     public void put(ServiceInstance instance) throws InterruptedException {
-        put(instance, client.operationTimeout());
-    }
-
-    /** Does the same as {@link #put(ServiceInstance)} within a time. */
-    public void put(ServiceInstance instance, Duration timeout) throws InterruptedException {
-        RecipeUtils.await(client, () -> putAsync(instance, timeout));
+        RecipeUtils.await(client, () -> putAsync(instance));
     }
 
     /** Does the same as {@link #put(ServiceInstance)} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<Void> putAsync(ServiceInstance instance) {
-        return putAsync(instance, client.operationTimeout());
-    }
-
-    /** Does the same as {@link #put(ServiceInstance, Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<Void> putAsync(ServiceInstance instance, Duration timeout) {
         if (instance.type() != ServiceType.PERMANENT && instance.type() != ServiceType.STATIC) {
             throw new IllegalArgumentException(
                     "an instance of type " + instance.type() + " needs a session; use register()");
@@ -136,7 +123,7 @@ public final class ServiceDiscovery {
                         snapshot -> json,
                         CasLoop.WriteIdentity.REPEATABLE,
                         null,
-                        RecipeUtils.positive(timeout))
+                        client.operationTimeout())
                 .thenApply(settled -> null));
     }
 
@@ -147,28 +134,17 @@ public final class ServiceDiscovery {
      * @return whether there was such an instance
      */
     public boolean remove(String service, String id) throws InterruptedException {
-        return remove(service, id, client.operationTimeout());
-    }
-
-    /** Does the same as {@link #remove(String, String)} within a time. */
-    public boolean remove(String service, String id, Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client, () -> removeAsync(service, id, timeout));
+        return RecipeUtils.await(client, () -> removeAsync(service, id));
     }
 
     /** Does the same as {@link #remove(String, String)} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<Boolean> removeAsync(String service, String id) {
-        return removeAsync(service, id, client.operationTimeout());
-    }
-
-    /** Does the same as {@link #remove(String, String, Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<Boolean> removeAsync(String service, String id, Duration timeout) {
         String path = path(service, id);
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         RecipeUtils.retry(
-                        RecipeUtils.positive(timeout),
-                        limit -> library.deleteAsync(path, DeleteOptions.DEFAULT.withTimeout(limit)))
+                        client.operationTimeout(),
+                        limit -> library.withTimeout(limit).deleteAsync(path))
                 .whenComplete((done, error) -> {
                     if (error == null || error instanceof NoNodeException) {
                         result.complete(error == null);

@@ -179,6 +179,17 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
+     * Waits for {@link #elected()}. Call {@link #start} first.
+     *
+     * @return whether this process was elected in time. The leadership can be suspended or end at any moment, see
+     *     {@link #isLeader()}
+     */
+    @CheckReturnValue
+    public boolean await(Duration timeout) throws InterruptedException {
+        return RecipeUtils.isInTime(client, this::elected, timeout);
+    }
+
+    /**
      * Ends the leadership of this process, if there is one, so that the next participant can lead.
      *
      * @param cooldown how long this latch takes part in no election; zero to take part at once, behind the participants

@@ -2,7 +2,6 @@ package dev.baton.recipes.leader;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.ReadOptions;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.Watcher;
@@ -127,15 +126,14 @@ public final class LeaderView implements AutoCloseable {
      * published value.
      */
     private CompletableFuture<Optional<Participant>> seen() {
-        ReadOptions watching = ReadOptions.DEFAULT.withWatcher(watcher);
-        return client.existsAsync(path, watching).thenCompose(stat -> {
+        return client.existsAsync(path, watcher).thenCompose(stat -> {
             if (stat.isEmpty()) {
                 return CompletableFuture.completedFuture(Optional.empty());
             }
             CompletableFuture<Optional<LeaderMetadata>> published = stat.get().dataLength() == 0
                     ? CompletableFuture.completedFuture(Optional.empty())
                     : LeaderMetadata.read(client, path);
-            return client.getChildrenAsync(path, watching)
+            return client.getChildrenAsync(path, watcher)
                     .thenCompose(children -> read(QueuePosition.inOrder(AdmissionRule.participants(children.names()))))
                     .thenCombine(published, (leader, value) -> leader.map(one -> LeaderMetadata.addTo(one, value)));
         });

@@ -86,21 +86,21 @@ public final class DistributedReadWriteLock {
      *
      * @param writer a handle of this lock's {@link #writeLock()}. It is released when the call returns normally, and
      *     unchanged otherwise
-     * @param timeout how long to wait at most, including the time without a connection; positive
      * @return the handle of the read lock
      * @throws LockLostException if the write lock was lost
-     * @throws LockTimeoutException if the time is up
+     * @throws LockTimeoutException if no server answers within the timeout of the client
      */
     @CheckReturnValue
-    public LockHandle downgrade(LockHandle writer, Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client, () -> downgradeAsync(writer, timeout), LockHandle::release);
+    public LockHandle downgrade(LockHandle writer) throws InterruptedException {
+        return RecipeUtils.await(client, () -> downgradeAsync(writer), LockHandle::release);
     }
 
     /** Changes the write lock to the read lock, as {@link #downgrade}. */
     @CheckReturnValue
-    public CompletableFuture<LockHandle> downgradeAsync(LockHandle writer, Duration timeout) {
+    public CompletableFuture<LockHandle> downgradeAsync(LockHandle writer) {
         return callbacks.result(
-                AcquisitionReporter.waiting(callbacks, path, options, () -> exchange(writer, timeout)),
+                AcquisitionReporter.waiting(
+                        callbacks, path, options, () -> exchange(writer, client.operationTimeout())),
                 LockHandle::release);
     }
 
@@ -213,7 +213,7 @@ public final class DistributedReadWriteLock {
         }
 
         private CompletableFuture<Optional<LockHandle>> tryOnce() {
-            ContentionSpec spec = contentionSpec(false, client.sessionTimeout());
+            ContentionSpec spec = contentionSpec(false, client.operationTimeout());
             return Acquisition.tryLock(monitor, spec, options);
         }
 

@@ -36,7 +36,8 @@ public interface FencedLock {
     /**
      * Acquires the lock and waits for it if another participant holds it.
      *
-     * @param timeout how long to wait at most, including the time without a connection; positive
+     * @param timeout how long to wait at most, including the time without a connection; zero for the same
+     *     as {@link #tryLock()}
      * @return completes with the handle. Fails with {@link LockTimeoutException} if the time is up, or as the class
      *     describes. Cancel it to stop waiting. If you complete it yourself, for example with {@code orTimeout}, the
      *     client releases the lock
@@ -48,7 +49,7 @@ public interface FencedLock {
      * Acquires the lock if no other participant holds it or waits for it.
      *
      * @return completes with the handle, or with an empty result if another participant was there first. Fails with
-     *     {@link LockTimeoutException} if no server answers within the session timeout, or as the class describes
+     *     {@link LockTimeoutException} if no server answers within the timeout of the client, or as the class describes
      */
     @CheckReturnValue
     CompletableFuture<Optional<LockHandle>> tryLockAsync();
@@ -56,12 +57,13 @@ public interface FencedLock {
     /**
      * Acquires the lock if that succeeds in time.
      *
-     * @param timeout how long to wait at most, including the time without a connection; positive
+     * @param timeout how long to wait at most, including the time without a connection; zero for the same
+     *     as {@link #tryLock()}
      * @return completes with the handle, or with an empty result if the time is up; otherwise as {@link #lockAsync}
      */
     @CheckReturnValue
     default CompletableFuture<Optional<LockHandle>> tryLockAsync(Duration timeout) {
-        return TimedAttempt.of(lockAsync(timeout));
+        return timeout.isZero() ? tryLockAsync() : TimedAttempt.of(lockAsync(timeout));
     }
 
     /**
@@ -84,7 +86,7 @@ public interface FencedLock {
      * Acquires the lock if no other participant holds it or waits for it.
      *
      * @return the handle, or empty if another participant was there first
-     * @throws LockTimeoutException if no server answers within the session timeout
+     * @throws LockTimeoutException if no server answers within the timeout of the client
      * @throws IllegalStateException on the client's callback thread, which must not wait for the client
      * @throws BatonException as the class describes
      * @throws InterruptedException if the thread is interrupted
@@ -98,7 +100,8 @@ public interface FencedLock {
     /**
      * Acquires the lock if that succeeds in time.
      *
-     * @param timeout how long to wait at most, including the time without a connection; positive
+     * @param timeout how long to wait at most, including the time without a connection; zero for the same
+     *     as {@link #tryLock()}
      * @return the handle, or empty if the time is up
      * @throws IllegalStateException on the client's callback thread, which must not wait for the client
      * @throws BatonException as the class describes
@@ -106,6 +109,9 @@ public interface FencedLock {
      */
     @CheckReturnValue
     default Optional<LockHandle> tryLock(Duration timeout) throws InterruptedException {
+        if (timeout.isZero()) {
+            return tryLock();
+        }
         try {
             return Optional.of(lock(timeout));
         } catch (LockTimeoutException e) {

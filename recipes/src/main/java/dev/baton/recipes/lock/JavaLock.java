@@ -93,7 +93,7 @@ public final class JavaLock implements Lock {
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
         long nanos = unit.toNanos(time);
-        return acquire(() -> nanos <= 0 ? lock.tryLock() : lock.tryLock(Duration.ofNanos(nanos)));
+        return acquire(() -> lock.tryLock(Duration.ofNanos(Math.max(0, nanos))));
     }
 
     private Optional<LockHandle> waitForLock() throws InterruptedException {

@@ -112,7 +112,7 @@ public final class Mutex implements FencedLock {
     }
 
     private CompletableFuture<Optional<LockHandle>> tryOnce() {
-        return Acquisition.tryLock(monitor, contentionSpec(false, client.sessionTimeout()), options);
+        return Acquisition.tryLock(monitor, contentionSpec(false, client.operationTimeout()), options);
     }
 
     /**
@@ -122,21 +122,21 @@ public final class Mutex implements FencedLock {
      * other process detached the session.
      *
      * @param fencingToken the token of the old handle
-     * @param timeout how long to wait for a connection and the replies; positive
      * @throws LockLostException if this session does not hold the lock with this token. A znode of the session that
      *     only waits for the lock is removed
-     * @throws LockTimeoutException if the time is up, or the last failure of the connection. The session can still hold
-     *     the lock then: try again, or close the client
+     * @throws LockTimeoutException after the timeout of the client, or the last failure of the connection. The session
+     *     can still hold the lock then: try again, or close the client
      */
     @CheckReturnValue
-    public LockHandle resume(long fencingToken, Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client, () -> resumeAsync(fencingToken, timeout), LockHandle::release);
+    public LockHandle resume(long fencingToken) throws InterruptedException {
+        return RecipeUtils.await(client, () -> resumeAsync(fencingToken), LockHandle::release);
     }
 
     /** Returns a handle for a lock that another process held with this client's session, as {@link #resume}. */
     @CheckReturnValue
-    public CompletableFuture<LockHandle> resumeAsync(long fencingToken, Duration timeout) {
-        return callbacks.result(LockResumption.begin(this, client, fencingToken, timeout), LockHandle::release);
+    public CompletableFuture<LockHandle> resumeAsync(long fencingToken) {
+        return callbacks.result(
+                LockResumption.begin(this, client, fencingToken, client.operationTimeout()), LockHandle::release);
     }
 
     CompletableFuture<LockHandle> resumeAsync(ContentionSpec.ExistingNode existing, Duration timeout) {

@@ -10,7 +10,6 @@ import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.CasLoop;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -43,7 +42,7 @@ import org.slf4j.Logger;
  *       get no more calls.
  * </ul>
  *
- * <p>Methods without a timeout use {@link BatonClient#operationTimeout()}.
+ * <p>Each change ends after the {@linkplain BatonClient#withTimeout timeout of the client}.
  *
  * @param <T> the type of the value
  */
@@ -113,26 +112,19 @@ public final class NodeValue<T> {
 
     /** Replaces the value, whatever it is. */
     public void set(T value) throws InterruptedException {
-        set(value, updater.client().operationTimeout());
-    }
-
-    /** Replaces the value, whatever it is, within a time. */
-    public void set(T value, Duration timeout) throws InterruptedException {
-        RecipeUtils.await(updater.client(), () -> setAsync(value, timeout));
+        RecipeUtils.await(updater.client(), () -> setAsync(value));
     }
 
     /** Does the same as {@link #set(Object)} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<Void> setAsync(T value) {
-        return setAsync(value, updater.client().operationTimeout());
-    }
-
-    /** Does the same as {@link #set(Object, Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<Void> setAsync(T value, Duration timeout) {
         byte[] data = codec.encode(value);
         return updater.callbacks()
-                .unwrappedResult(updater.change("set", snapshot -> data, CasLoop.WriteIdentity.REPEATABLE, timeout)
+                .unwrappedResult(updater.change(
+                                "set",
+                                snapshot -> data,
+                                CasLoop.WriteIdentity.REPEATABLE,
+                                updater.client().operationTimeout())
                         .thenApply(outcome -> null));
     }
 
@@ -144,26 +136,17 @@ public final class NodeValue<T> {
      * @return the new value
      */
     public T update(Function<Optional<T>, T> function) throws InterruptedException {
-        return update(function, updater.client().operationTimeout());
-    }
-
-    /** Does the same as {@link #update(Function)} within a time. */
-    public T update(Function<Optional<T>, T> function, Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> updateAsync(function, timeout));
+        return RecipeUtils.await(updater.client(), () -> updateAsync(function));
     }
 
     /** Does the same as {@link #update(Function)} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<T> updateAsync(Function<Optional<T>, T> function) {
-        return updateAsync(function, updater.client().operationTimeout());
-    }
-
-    /** Does the same as {@link #update(Function, Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<T> updateAsync(Function<Optional<T>, T> function, Duration timeout) {
         return updater.callbacks()
                 .unwrappedResult(updater.changeByUser(
-                                "update", snapshot -> codec.encode(function.apply(decode(snapshot))), timeout)
+                                "update",
+                                snapshot -> codec.encode(function.apply(decode(snapshot))),
+                                updater.client().operationTimeout())
                         .thenApply(outcome -> decode(outcome.after())));
     }
 
@@ -173,30 +156,19 @@ public final class NodeValue<T> {
      * @return whether this call replaced the value
      */
     public boolean compareAndSet(Versioned<T> expected, T value) throws InterruptedException {
-        return compareAndSet(expected, value, updater.client().operationTimeout());
-    }
-
-    /** Does the same as {@link #compareAndSet(Versioned, Object)} within a time. */
-    public boolean compareAndSet(Versioned<T> expected, T value, Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> compareAndSetAsync(expected, value, timeout));
+        return RecipeUtils.await(updater.client(), () -> compareAndSetAsync(expected, value));
     }
 
     /** Does the same as {@link #compareAndSet(Versioned, Object)} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<Boolean> compareAndSetAsync(Versioned<T> expected, T value) {
-        return compareAndSetAsync(expected, value, updater.client().operationTimeout());
-    }
-
-    /** Does the same as {@link #compareAndSet(Versioned, Object, Duration)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<Boolean> compareAndSetAsync(Versioned<T> expected, T value, Duration timeout) {
         byte[] data = codec.encode(value);
         return updater.callbacks()
                 .unwrappedResult(updater.change(
                                 "compareAndSet",
                                 snapshot -> zxidOf(snapshot) == expected.zxid() ? data : null,
                                 CasLoop.WriteIdentity.AMBIGUOUS,
-                                timeout)
+                                updater.client().operationTimeout())
                         .thenApply(BatchedNodeUpdater.Outcome::written));
     }
 

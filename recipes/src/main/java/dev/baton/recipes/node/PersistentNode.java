@@ -166,12 +166,7 @@ public final class PersistentNode implements AutoCloseable {
      * @return whether the ensemble has stored the data, or later ones, in time. If not, the client stores them later
      */
     public boolean setData(byte[] data) throws InterruptedException {
-        return setData(data, client.operationTimeout());
-    }
-
-    /** Does the same as {@link #setData(byte[])} within a time. */
-    public boolean setData(byte[] data, Duration timeout) throws InterruptedException {
-        return RecipeUtils.isInTime(client, () -> setDataAsync(data), timeout);
+        return RecipeUtils.isInTime(client, () -> setDataAsync(data), client.operationTimeout());
     }
 
     /**

@@ -2,7 +2,6 @@ package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeChildren;
-import dev.baton.client.ReadOptions;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
@@ -263,10 +262,9 @@ final class QueueReader {
      */
     private CompletableFuture<List<String>> children(String node) {
         CompletableFuture<List<String>> result = new CompletableFuture<>();
-        ReadOptions options = ReadOptions.DEFAULT.withWatcher(watcher);
-        client.getChildrenAsync(node, options).whenComplete((children, error) -> {
+        client.getChildrenAsync(node, watcher).whenComplete((children, error) -> {
             if (error instanceof NoNodeException) {
-                client.existsAsync(node, options).whenComplete((stat, failure) -> {
+                client.existsAsync(node, watcher).whenComplete((stat, failure) -> {
                     if (failure == null && stat.isPresent()) {
                         refresh(); // another client has created it in between
                     }

@@ -186,7 +186,7 @@ public final class DistributedSemaphore implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Optional<Permits>> tryAcquireAsync(int count) {
         return callbacks.result(
-                new PermitAcquisition(this, checked(count), false, client.sessionTimeout()).tryStart(),
+                new PermitAcquisition(this, checked(count), false, client.operationTimeout()).tryStart(),
                 permits -> permits.ifPresent(Permits::release));
     }
 

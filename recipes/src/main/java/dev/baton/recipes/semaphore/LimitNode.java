@@ -2,7 +2,6 @@ package dev.baton.recipes.semaphore;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
-import dev.baton.client.ReadOptions;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
@@ -121,7 +120,7 @@ final class LimitNode {
         if (closed || client.state().isFinal() || looks.getAndIncrement() != 0) {
             return;
         }
-        client.existsAsync(path, ReadOptions.DEFAULT.withWatcher(watcher))
+        client.existsAsync(path, watcher)
                 .thenCompose(stat -> stat.isEmpty() ? missing() : read())
                 .whenComplete((done, error) -> {
                     boolean again = looks.getAndSet(0) > 1;

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.client.error.DeadlineExceededException;
+import dev.baton.recipes.internal.node.BatchedNodeUpdater;
 import dev.baton.recipes.internal.node.SilentServer;
+import dev.baton.recipes.internal.statemachine.CasLoop;
 import dev.baton.recipes.node.NodeValue;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,19 +39,19 @@ class LimitsTest {
 
     @Test
     void aCallAfterOneWithMoreTimeEndsInTime() {
-        DistributedCounter counter = DistributedCounter.on(client, "/c");
-        CompletableFuture<?> first = counter.addAsync(1, LONG);
-        assertLate(counter.addAsync(1, BRIEF));
+        BatchedNodeUpdater updater = new BatchedNodeUpdater(client, "/c");
+        CompletableFuture<?> first = change(updater, LONG);
+        assertLate(change(updater, BRIEF));
         assertThat(first).isNotDone();
     }
 
     @Test
     void aCallThatSharesAWriteWithABriefOneHasItsWholeTime() {
-        DistributedCounter counter = DistributedCounter.on(client, "/c");
-        CompletableFuture<?> first = counter.addAsync(1, BRIEF);
-        CompletableFuture<?> patient = counter.addAsync(1, LONG);
+        BatchedNodeUpdater updater = new BatchedNodeUpdater(client, "/c");
+        CompletableFuture<?> first = change(updater, BRIEF);
+        CompletableFuture<?> patient = change(updater, LONG);
         // this call can share a write with the patient one
-        CompletableFuture<?> brief = counter.addAsync(1, BRIEF.multipliedBy(3));
+        CompletableFuture<?> brief = change(updater, BRIEF.multipliedBy(3));
         assertLate(first);
         assertLate(brief);
         assertThat(patient).isNotDone();
@@ -57,10 +59,10 @@ class LimitsTest {
 
     @Test
     void aCallOfANodeValueEndsInTime() {
-        NodeValue<String> value = NodeValue.on(client, "/v", DataCodec.UTF_8);
-        CompletableFuture<?> first = value.setAsync("", LONG);
-        assertLate(value.setAsync("", BRIEF));
-        assertThat(first).isNotDone();
+        NodeValue<String> value = NodeValue.on(client.withTimeout(BRIEF), "/v", DataCodec.UTF_8);
+        CompletableFuture<?> first = value.setAsync("");
+        assertLate(value.setAsync(""));
+        assertLate(first);
     }
 
     @Test
@@ -71,6 +73,10 @@ class LimitsTest {
         assertLate(limiter.acquireAsync(BRIEF));
         assertLate(limiter.acquireAsync(Duration.ZERO));
         assertThat(first).isNotDone();
+    }
+
+    private static CompletableFuture<?> change(BatchedNodeUpdater updater, Duration timeout) {
+        return updater.change("add", snapshot -> new byte[1], CasLoop.WriteIdentity.AMBIGUOUS, timeout);
     }
 
     private static void assertLate(CompletableFuture<?> call) {

@@ -22,7 +22,7 @@ final class BarrierWorkload extends RecipeProgram {
 
     @Override
     void ready() {
-        barrier = DistributedBarrier.on(client(), path());
+        barrier = DistributedBarrier.on(client().withTimeout(timeout()), path());
     }
 
     private String path() {
@@ -36,13 +36,17 @@ final class BarrierWorkload extends RecipeProgram {
             return;
         }
         switch (random.nextInt(5)) {
-            case 0, 1 -> track(now.setAsync(timeout()));
-            case 2 -> track(now.removeAsync(timeout()));
+            case 0, 1 -> track(now.setAsync());
+            case 2 -> track(now.removeAsync());
             default -> {
                 long asked = recipeWorkloads.historyChecker.lastZxid();
                 boolean wasThere = isThere();
-                CompletableFuture<Void> call = now.awaitAsync(patience());
-                track(call, done -> passed(asked, wasThere));
+                CompletableFuture<Boolean> call = now.awaitAsync(patience());
+                track(call, open -> {
+                    if (open) {
+                        passed(asked, wasThere);
+                    }
+                });
                 mayCancel(call);
             }
         }
@@ -68,7 +72,7 @@ final class BarrierWorkload extends RecipeProgram {
         DistributedBarrier now = barrier;
         if (now != null) {
             untilSettled(() -> {
-                CompletableFuture<Void> unused = now.removeAsync(timeout());
+                CompletableFuture<Void> unused = now.removeAsync();
             });
         }
     }

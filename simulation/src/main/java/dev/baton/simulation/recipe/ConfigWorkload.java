@@ -62,7 +62,7 @@ final class ConfigWorkload extends RecipeProgram {
 
     @Override
     void ready() {
-        ConfigStore made = ConfigStore.on(client(), root);
+        ConfigStore made = ConfigStore.on(client().withTimeout(timeout()), root);
         store = made;
         ConfigView seen = made.view();
         view = seen;
@@ -94,15 +94,13 @@ final class ConfigWorkload extends RecipeProgram {
                 ConfigUpdate.of(Map.of("k" + random.nextInt(3), id() + "-" + publications++), id(), "because");
         switch (random.nextInt(10)) {
             case 0, 1, 2 ->
-                track(now.publishAsync(update, timeout()), version -> {
+                track(now.publishAsync(update), version -> {
                     recipeWorkloads.reached(CoveragePoint.RECIPE_CONFIG_PUBLISHED);
                     published(version);
                 });
             case 3 -> {
                 if (inForce.last() > 1) {
-                    track(
-                            now.rollbackAsync(1 + random.nanos(inForce.last() - 1), id(), "back", timeout()),
-                            this::published);
+                    track(now.rollbackAsync(1 + random.nanos(inForce.last() - 1), id(), "back"), this::published);
                 }
             }
             case 4 -> {
@@ -120,7 +118,7 @@ final class ConfigWorkload extends RecipeProgram {
                 track(
                         now.stagedAsync(),
                         staged -> staged.ifPresent(left -> soon(
-                                8, () -> track(now.unstageAsync(left.version().number(), timeout())))));
+                                8, () -> track(now.unstageAsync(left.version().number())))));
             }
             default -> track(now.currentAsync(), numbers::learn);
         }

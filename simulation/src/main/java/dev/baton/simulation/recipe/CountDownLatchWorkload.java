@@ -52,7 +52,7 @@ final class CountDownLatchWorkload extends RecipeProgram {
     }
 
     private DistributedCountDownLatch latch(int round) {
-        return DistributedCountDownLatch.on(client(), root + "/" + round);
+        return DistributedCountDownLatch.on(client().withTimeout(timeout()), root + "/" + round);
     }
 
     @Override
@@ -69,7 +69,7 @@ final class CountDownLatchWorkload extends RecipeProgram {
         } else if (!counts.arming) {
             counts.arming = true;
             track(
-                    latch(round).setCountAsync(COUNT, timeout()),
+                    latch(round).setCountAsync(COUNT),
                     done -> counts.armed |= round == counts.round(),
                     error -> counts.next(round));
         } else if (!counts.armed) {
@@ -81,13 +81,17 @@ final class CountDownLatchWorkload extends RecipeProgram {
             countDown(round);
         } else {
             waiting.add(round);
-            track(latch(round).awaitAsync(patience()), done -> opened(round));
+            track(latch(round).awaitAsync(patience()), open -> {
+                if (open) {
+                    opened(round);
+                }
+            });
         }
     }
 
     private void countDown(int round) {
         counts.begun.set(round, counts.begun.get(round) + 1);
-        track(latch(round).countDownAsync(1, timeout()), left -> {}, error -> {
+        track(latch(round).countDownAsync(1), left -> {}, error -> {
             if (error instanceof CountNotSetException) {
                 recipeWorkloads.reached(CoveragePoint.RECIPE_COUNTED_UNARMED);
                 counts.begun.set(round, counts.begun.get(round) - 1);
@@ -114,7 +118,7 @@ final class CountDownLatchWorkload extends RecipeProgram {
     void stop() {
         untilSettled(() -> {
             for (int round : waiting) {
-                CompletableFuture<Void> unused = latch(round).setCountAsync(0, timeout());
+                CompletableFuture<Void> unused = latch(round).setCountAsync(0);
             }
         });
     }

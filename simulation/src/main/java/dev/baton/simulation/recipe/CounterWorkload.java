@@ -56,7 +56,7 @@ final class CounterWorkload extends RecipeProgram {
 
     @Override
     void ready() {
-        counter = DistributedCounter.on(client(), root);
+        counter = DistributedCounter.on(client().withTimeout(timeout()), root);
     }
 
     @Override
@@ -80,7 +80,7 @@ final class CounterWorkload extends RecipeProgram {
         }
         sum.begun++;
         track(
-                now.addAsync(1, timeout()),
+                now.addAsync(1),
                 number -> {
                     recipeWorkloads.reached(CoveragePoint.RECIPE_COUNTED);
                     seen = Math.max(seen, number);

@@ -161,8 +161,12 @@ final class DoubleBarrierWorkload extends RecipeProgram {
         }
         track(
                 entry.leaveAsync(timeout().multipliedBy(2)),
-                done -> {
-                    recipeWorkloads.reached(CoveragePoint.RECIPE_DOUBLE_BARRIER_LEFT);
+                allLeft -> {
+                    if (allLeft) {
+                        recipeWorkloads.reached(CoveragePoint.RECIPE_DOUBLE_BARRIER_LEFT);
+                    } else {
+                        rounds.abandoned.add(root + "/" + round + "/" + READY);
+                    }
                     rounds.over(round);
                 },
                 error -> {

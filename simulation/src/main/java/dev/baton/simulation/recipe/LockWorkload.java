@@ -56,7 +56,7 @@ final class LockWorkload extends RecipeProgram {
         }
         first = Mutex.on(client(), root + "/a", options);
         second = Mutex.on(client(), root + "/b", options);
-        readWrite = DistributedReadWriteLock.on(client(), root + "/a", LockOptions.DEFAULT);
+        readWrite = DistributedReadWriteLock.on(client().withTimeout(timeout()), root + "/a", LockOptions.DEFAULT);
         cohort = CohortLock.of(first, HAND_OVERS_MAX);
     }
 
@@ -178,7 +178,7 @@ final class LockWorkload extends RecipeProgram {
         DistributedReadWriteLock shared = readWrite;
         if (recipeWorkloads.recipe == Recipe.READ_WRITE_LOCK && weight == WHOLE && shared != null && random.oneIn(2)) {
             track(
-                    shared.downgradeAsync(handle, timeout()),
+                    shared.downgradeAsync(handle),
                     reader -> {
                         recipeWorkloads.reached(CoveragePoint.RECIPE_DOWNGRADED);
                         mine.forEach(Hold::yield);

@@ -39,7 +39,7 @@ final class ValueWorkload extends RecipeProgram {
 
     @Override
     void ready() {
-        NodeValue<Long> made = NodeValue.on(client(), root, NUMBER);
+        NodeValue<Long> made = NodeValue.on(client().withTimeout(timeout()), root, NUMBER);
         value = made;
         var unused = made.addListener(number -> recipeWorkloads.guarded(() -> {
             recipeWorkloads.reached(CoveragePoint.RECIPE_VALUE_WATCHED);
@@ -67,7 +67,7 @@ final class ValueWorkload extends RecipeProgram {
                 if (before != null) {
                     known = null;
                     long next = before.value().orElse(0L) + 1;
-                    track(now.compareAndSetAsync(before, next, timeout()), done -> {
+                    track(now.compareAndSetAsync(before, next), done -> {
                         if (done) {
                             recipeWorkloads.reached(CoveragePoint.RECIPE_VALUE_SWAPPED);
                             written(next);
@@ -76,7 +76,7 @@ final class ValueWorkload extends RecipeProgram {
                 }
             }
             default ->
-                track(now.updateAsync(old -> old.orElse(0L) + 1, timeout()), next -> {
+                track(now.updateAsync(old -> old.orElse(0L) + 1), next -> {
                     recipeWorkloads.reached(CoveragePoint.RECIPE_VALUE_CHANGED);
                     written(next);
                 });

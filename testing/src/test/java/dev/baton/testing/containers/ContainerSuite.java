@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.CreateOptions;
-import dev.baton.client.ReadOptions;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.data.CreateMode;
 import dev.baton.testing.TestEnsemble;
@@ -73,7 +72,7 @@ abstract class ContainerSuite {
         try (BatonClient client = connect()) {
             CompletableFuture<WatchedEvent> event = new CompletableFuture<>();
             client.create("/served", DATA);
-            client.getData("/served", ReadOptions.DEFAULT.withWatcher(event::complete));
+            client.getData("/served", event::complete);
             client.setData("/served", "changed".getBytes(StandardCharsets.UTF_8));
 
             assertThat(event.get(LIMIT.toSeconds(), TimeUnit.SECONDS).path()).isEqualTo("/served");

@@ -5,7 +5,6 @@ import dev.baton.client.CreateOptions;
 import dev.baton.client.CreateResult;
 import dev.baton.client.NodeChildren;
 import dev.baton.client.NodeData;
-import dev.baton.client.ReadOptions;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.AuthFailedException;
 import dev.baton.client.error.BatonException;
@@ -167,7 +166,7 @@ final class ContentionRequestSender {
         int ticket = command.ticket();
         PendingWatch watch = watches.open(
                 parent, WatcherType.CHILDREN, event -> answers.accept(new ContentionInput.ChildrenChanged(ticket)));
-        client.getChildrenAsync(parent, ReadOptions.DEFAULT.withWatcher(watch)).whenComplete((children, error) -> {
+        client.getChildrenAsync(parent, watch).whenComplete((children, error) -> {
             watch.answered(error);
             answer(ticket, error, () -> listed(ticket, children));
         });
@@ -183,7 +182,7 @@ final class ContentionRequestSender {
         CompletableFuture<?> synced = syncIf(command.confirmed());
         PendingWatch watch = watches.open(path, WatcherType.DATA, event -> answers.accept(eventOf(ticket, event)));
         // getData instead of exists, which would leave a watch on a missing node
-        client.getDataAsync(path, ReadOptions.DEFAULT.withWatcher(watch)).whenComplete((node, error) -> {
+        client.getDataAsync(path, watch).whenComplete((node, error) -> {
             watch.answered(error);
             synced.whenComplete((done, syncError) -> {
                 if (error instanceof NoNodeException && syncError == null) {

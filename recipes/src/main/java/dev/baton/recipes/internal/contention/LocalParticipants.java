@@ -30,7 +30,7 @@ final class LocalParticipants {
     private record Follower(int ticket, Consumer<ContentionInput> inputs) {}
 
     /** By client and parent node, with weak references. */
-    private static final Cache<BatonClient, Cache<String, LocalParticipants>> ALL =
+    private static final Cache<Object, Cache<String, LocalParticipants>> ALL =
             Caffeine.newBuilder().weakKeys().build();
 
     /** The nodes of local participants, each with the participants that wait for its end; guarded by this. */
@@ -52,10 +52,14 @@ final class LocalParticipants {
         this.loop = loop;
     }
 
-    /** Returns the local participants of a client below a node. All recipe objects for the path share them. */
+    /** Returns the local participants of a client below a node. All recipe objects for the znode share them, also
+     * those of other views of the client. */
     static LocalParticipants below(BatonClient client, String parent) {
-        return ALL.get(client, unknown -> Caffeine.newBuilder().weakValues().build())
-                .get(parent, unknown -> new LocalParticipants(task -> ClientHooks.runOnEventLoop(client, task)));
+        ClientHooks.NodeKey key = ClientHooks.nodeKey(client, parent);
+        return ALL.get(
+                        key.owner(),
+                        unknown -> Caffeine.newBuilder().weakValues().build())
+                .get(key.path(), unknown -> new LocalParticipants(task -> ClientHooks.runOnEventLoop(client, task)));
     }
 
     /** Adds a node of a local participant. */

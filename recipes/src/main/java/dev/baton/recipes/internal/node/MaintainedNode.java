@@ -5,7 +5,6 @@ import dev.baton.client.CreateOptions;
 import dev.baton.client.CreateResult;
 import dev.baton.client.DeleteOptions;
 import dev.baton.client.Transaction;
-import dev.baton.client.WriteOptions;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.NoNodeException;
@@ -397,7 +396,7 @@ public final class MaintainedNode {
 
         @Override
         public void write(int ticket, String target, byte[] data, int version) {
-            var written = client.setDataAsync(target, data, WriteOptions.DEFAULT.withVersion(version));
+            var written = client.setDataAsync(target, data, version);
             onReply(ticket, written, (events, stat) -> events.done(ticket, NodeSnapshot.of(stat)));
         }
 

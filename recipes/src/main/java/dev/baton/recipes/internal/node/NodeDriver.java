@@ -3,7 +3,6 @@ package dev.baton.recipes.internal.node;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.CreateResult;
-import dev.baton.client.WriteOptions;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.event.ListenerRegistration;
@@ -228,7 +227,7 @@ public final class NodeDriver {
     private void write(NodeOutput.Write command, String target) {
         int ticket = command.ticket();
         sends(ticket);
-        client.setDataAsync(target, command.data(), WriteOptions.DEFAULT.withVersion(command.version()))
+        client.setDataAsync(target, command.data(), command.version())
                 .whenComplete((stat, error) ->
                         answer(ticket, error, () -> new NodeInput.Done(ticket, NodeSnapshot.of(stat))));
     }

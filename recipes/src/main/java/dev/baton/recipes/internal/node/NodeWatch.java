@@ -2,7 +2,6 @@ package dev.baton.recipes.internal.node;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
-import dev.baton.client.ReadOptions;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.ClientHooks;
@@ -74,11 +73,8 @@ public final class NodeWatch {
     /** Does the same as {@link #readAsync(BatonClient, String)} within a time. */
     public static CompletableFuture<NodeSnapshot> readAsync(BatonClient client, String path, Duration timeout) {
         BatonClient onLoop = ClientHooks.onEventLoop(client);
-        CompletableFuture<Void> synced = onLoop.syncAsync(path, timeout);
-        return snapshot(
-                synced,
-                onLoop.getDataAsync(path, ReadOptions.DEFAULT.withTimeout(timeout))
-                        .thenApply(NodeWatch::of));
+        CompletableFuture<Void> synced = onLoop.withTimeout(timeout).syncAsync(path);
+        return snapshot(synced, onLoop.withTimeout(timeout).getDataAsync(path).thenApply(NodeWatch::of));
     }
 
     /** Reads the data of a znode, which need not exist; with {@code sync}, the result includes all earlier commits. */

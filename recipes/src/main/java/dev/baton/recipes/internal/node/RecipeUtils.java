@@ -3,7 +3,6 @@ package dev.baton.recipes.internal.node;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ConnectionDiagnostics;
 import dev.baton.client.CreateOptions;
-import dev.baton.client.ReadOptions;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.AuthFailedException;
 import dev.baton.client.error.BadVersionException;
@@ -149,6 +148,13 @@ public final class RecipeUtils {
         return new DeadlineExceededException(context, Applied.NO, false, describeState(client));
     }
 
+    /** Returns the error for a wait for other clients that has ended without its result. */
+    public static DeadlineExceededException waitedTooLong(
+            String verb, String path, BatonClient client, String missing, Duration timeout) {
+        return new DeadlineExceededException(
+                context(verb, path, client), missing + " within " + timeout + " (" + describeState(client) + ")");
+    }
+
     /**
      * Describes the state of the client for an error message. If the client is not connected, this includes the last
      * event.
@@ -238,6 +244,17 @@ public final class RecipeUtils {
             onTimeout(result, timeout, () -> result.complete(false));
             return unwrapFailures(result);
         });
+    }
+
+    /**
+     * Returns whether a wait ends in time. The result fails as the wait does. When the result is known or cancelled,
+     * the wait is cancelled.
+     */
+    public static CompletableFuture<Boolean> endsInTime(CompletableFuture<?> wait, Duration timeout) {
+        CompletableFuture<Boolean> result = unwrapFailures(wait.thenApply(done -> true));
+        onTimeout(result, timeout, () -> result.complete(false));
+        result.whenComplete((inTime, error) -> wait.cancel(false));
+        return result;
     }
 
     /** Waits for a future that completes without help. Throws failures unwrapped, with the stack of the caller. */
@@ -341,7 +358,7 @@ public final class RecipeUtils {
                         return CompletableFuture.completedFuture(null);
                     }
                     return cause instanceof NoAuthException
-                            ? client.existsAsync(path, new ReadOptions(null, options.timeout()))
+                            ? client.existsAsync(path)
                                     .thenCompose(stat -> stat.isPresent()
                                             ? CompletableFuture.completedFuture(null)
                                             : CompletableFuture.failedFuture(cause))

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
+import dev.baton.client.cache.TreeCache;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.recipes.atomic.DistributedCounter;
 import dev.baton.recipes.atomic.DistributedRateLimiter;
 import dev.baton.recipes.atomic.IdAllocator;
 import dev.baton.recipes.atomic.IdempotentExecutor;
-import dev.baton.recipes.barrier.BarrierTimeoutException;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
 import dev.baton.recipes.barrier.DistributedCyclicBarrier;
@@ -22,6 +22,7 @@ import dev.baton.recipes.config.ConfigUpdate;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
 import dev.baton.recipes.discovery.ServiceType;
+import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.lock.CohortLock;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
 import dev.baton.recipes.lock.LockTimeoutException;
@@ -42,6 +43,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -79,11 +81,15 @@ class TimeLimitsTest {
         ServiceInstance database =
                 ServiceInstance.of("database", "main", "h", 1).withType(ServiceType.PERMANENT);
         return List.of(
+                of(
+                        "free mutex",
+                        LockTimeoutException.class,
+                        c -> Mutex.on(c, PATH).tryLockAsync(Duration.ZERO)),
                 of("mutex", LockTimeoutException.class, c -> Mutex.on(c, PATH).lockAsync(BRIEF)),
                 of(
                         "take-over",
                         LockTimeoutException.class,
-                        c -> Mutex.on(c, PATH).resumeAsync(1, BRIEF)),
+                        c -> Mutex.on(c, PATH).resumeAsync(1)),
                 of(
                         "reader",
                         LockTimeoutException.class,
@@ -110,20 +116,12 @@ class TimeLimitsTest {
                         c -> DistributedSemaphore.withSharedLimit(c, PATH, "/n", 1)
                                 .acquireAsync(1, BRIEF)),
                 of(
-                        "barrier",
-                        BarrierTimeoutException.class,
-                        c -> DistributedBarrier.on(c, PATH).awaitAsync(BRIEF)),
-                of(
-                        "latch",
-                        BarrierTimeoutException.class,
-                        c -> DistributedCountDownLatch.on(c, PATH).awaitAsync(BRIEF)),
-                of(
                         "double barrier",
-                        BarrierTimeoutException.class,
+                        DeadlineExceededException.class,
                         c -> DistributedDoubleBarrier.on(c, PATH, 2).enterAsync(BRIEF)),
                 of(
                         "rendezvous",
-                        BarrierTimeoutException.class,
+                        DeadlineExceededException.class,
                         c -> DistributedCyclicBarrier.on(c, PATH, 2).awaitAsync(BRIEF)),
                 of(
                         "simple queue",
@@ -136,23 +134,23 @@ class TimeLimitsTest {
                 of(
                         "setting a barrier",
                         DeadlineExceededException.class,
-                        c -> DistributedBarrier.on(c, PATH).setAsync(BRIEF)),
+                        c -> DistributedBarrier.on(c, PATH).setAsync()),
                 of(
                         "removing a barrier",
                         DeadlineExceededException.class,
-                        c -> DistributedBarrier.on(c, PATH).removeAsync(BRIEF)),
+                        c -> DistributedBarrier.on(c, PATH).removeAsync()),
                 of(
                         "counting down",
                         DeadlineExceededException.class,
-                        c -> DistributedCountDownLatch.on(c, PATH).countDownAsync(1, BRIEF)),
+                        c -> DistributedCountDownLatch.on(c, PATH).countDownAsync(1)),
                 of(
                         "counter",
                         DeadlineExceededException.class,
-                        c -> DistributedCounter.on(c, PATH).addAsync(1, BRIEF)),
+                        c -> DistributedCounter.on(c, PATH).addAsync(1)),
                 of(
                         "value",
                         DeadlineExceededException.class,
-                        c -> NodeValue.on(c, PATH, DataCodec.UTF_8).setAsync("", BRIEF)),
+                        c -> NodeValue.on(c, PATH, DataCodec.UTF_8).setAsync("")),
                 of(
                         "ids",
                         DeadlineExceededException.class,
@@ -169,27 +167,23 @@ class TimeLimitsTest {
                 of(
                         "putting an instance",
                         DeadlineExceededException.class,
-                        c -> ServiceDiscovery.on(c, PATH).putAsync(database, BRIEF)),
+                        c -> ServiceDiscovery.on(c, PATH).putAsync(database)),
                 of(
                         "removing an instance",
                         DeadlineExceededException.class,
-                        c -> ServiceDiscovery.on(c, PATH).removeAsync("database", "main", BRIEF)),
+                        c -> ServiceDiscovery.on(c, PATH).removeAsync("database", "main")),
                 of(
                         "publishing",
                         DeadlineExceededException.class,
-                        c -> ConfigStore.on(c, PATH).publishAsync(change, BRIEF)),
+                        c -> ConfigStore.on(c, PATH).publishAsync(change)),
                 of(
                         "staging",
                         DeadlineExceededException.class,
-                        c -> ConfigStore.on(c, PATH).stageAsync(change, Audience.ALL, BRIEF)),
+                        c -> ConfigStore.on(c, PATH).stageAsync(change, Audience.ALL)),
                 of(
                         "publishing again",
                         DeadlineExceededException.class,
-                        c -> ConfigStore.on(c, PATH).rollbackAsync(1, "ann", "x", BRIEF)),
-                of(
-                        "applying",
-                        DeadlineExceededException.class,
-                        c -> ConfigStore.on(c, PATH).awaitAppliedAsync(1, 1, BRIEF)));
+                        c -> ConfigStore.on(c, PATH).rollbackAsync(1, "ann", "x")));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -202,8 +196,21 @@ class TimeLimitsTest {
         assertThat(error).isInstanceOf(promised);
     }
 
+    @Test
+    void aWaitForAConditionEndsWithoutAnException() throws InterruptedException {
+        assertThat(DistributedBarrier.on(client, PATH).await(BRIEF)).isFalse();
+        assertThat(DistributedCountDownLatch.on(client, PATH, 1).await(BRIEF)).isFalse();
+        assertThat(ConfigStore.on(client, PATH).awaitApplied(1, 1, BRIEF).isApplied(1))
+                .isFalse();
+        try (LeaderLatch latch = LeaderLatch.on(client, PATH).start();
+                TreeCache cache = TreeCache.open(client, PATH)) {
+            assertThat(latch.await(BRIEF)).isFalse();
+            assertThat(cache.awaitReady(BRIEF)).isFalse();
+        }
+    }
+
     private Throwable causeOf(Call call) {
-        return catchThrowable(() -> call.apply(client).get(60, TimeUnit.SECONDS))
+        return catchThrowable(() -> call.apply(client.withTimeout(BRIEF)).get(60, TimeUnit.SECONDS))
                 .getCause();
     }
 }

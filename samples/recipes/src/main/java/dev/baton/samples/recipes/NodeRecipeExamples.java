@@ -88,7 +88,8 @@ final class NodeRecipeExamples {
         // tag::barrier[]
         DistributedBarrier maintenance = DistributedBarrier.on(client, "/barriers/maintenance");
         maintenance.set();
-        maintenance.await(Duration.ofMinutes(10)); // in other clients: until a client removes the barrier
+        boolean open =
+                maintenance.await(Duration.ofMinutes(10)); // in other clients: until a client removes the barrier
         maintenance.remove();
         // end::barrier[]
     }
@@ -108,7 +109,7 @@ final class NodeRecipeExamples {
         DistributedCountDownLatch loaded = DistributedCountDownLatch.on(client, "/latches/loaded");
         loaded.setCount(3);
         loaded.countDown(); // each of three clients
-        loaded.await(Duration.ofMinutes(1));
+        boolean open = loaded.await(Duration.ofMinutes(1));
         // end::latch[]
     }
 

@@ -141,7 +141,7 @@ final class RecipeExamples {
         DistributedReadWriteLock lock = DistributedReadWriteLock.on(client, "/locks/catalogue");
         LockHandle writer = lock.writeLock().lock(Duration.ofSeconds(10));
         store.write(writer.fencingToken(), "a new catalogue");
-        try (LockHandle reader = lock.downgrade(writer, Duration.ofSeconds(10))) {
+        try (LockHandle reader = lock.downgrade(writer)) {
             store.read(); // the new catalogue: no other writer can hold the lock in between
         }
         // end::readWrite[]

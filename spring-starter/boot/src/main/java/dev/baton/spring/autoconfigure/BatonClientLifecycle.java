@@ -1,7 +1,6 @@
 package dev.baton.spring.autoconfigure;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.error.NotConnectedException;
 import dev.baton.client.event.ConnectionState;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -46,10 +45,10 @@ final class BatonClientLifecycle implements SmartLifecycle {
     private void awaitSession(Duration timeout) {
         long begun = System.nanoTime();
         try {
-            client.awaitConnected(timeout);
-        } catch (NotConnectedException e) {
-            Duration waited = Duration.ofNanos(System.nanoTime() - begun);
-            throw failure(client.state(), waited.compareTo(timeout) < 0 ? waited : timeout);
+            if (!client.awaitConnected(timeout)) {
+                Duration waited = Duration.ofNanos(System.nanoTime() - begun);
+                throw failure(client.state(), waited.compareTo(timeout) < 0 ? waited : timeout);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while waiting for a session", e);

@@ -88,7 +88,7 @@ class RecipeLifecycleTest {
         @Bean
         ApplicationRunner runner(BatonClient client, LeaderLatch latch, Events events) {
             return arguments -> {
-                client.awaitConnected(PATIENCE);
+                assertThat(client.awaitConnected(PATIENCE)).isTrue();
                 for (int i = 0; i < 50; i++) {
                     client.sync("/"); // a started latch would have its znode after some round trips
                 }

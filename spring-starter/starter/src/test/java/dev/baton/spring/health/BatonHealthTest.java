@@ -148,7 +148,7 @@ class BatonHealthTest {
         Instant before = Instant.now();
         try (TestServer server = TestServer.start(dir);
                 BatonClient client = BatonClient.connect(server.connectString())) {
-            client.awaitConnected(PATIENCE);
+            assertThat(client.awaitConnected(PATIENCE)).isTrue();
             Map<String, Object> up = new BatonHealthIndicator(client).health().getDetails();
             assertThat(up).containsEntry("reason", "SESSION_OPENED");
             assertThat(Instant.parse(up.get("since").toString())).isBetween(before, Instant.now());

@@ -56,7 +56,7 @@ class ApplicationTest {
                                 "--baton.connect-string=" + server.connectString(),
                                 "--management.endpoints.web.exposure.include=baton")) {
             BatonClient client = context.getBean(BatonClient.class);
-            client.awaitConnected(Duration.ofSeconds(60));
+            assertThat(client.awaitConnected(Duration.ofSeconds(60))).isTrue();
             assertThat(context.getBean(Orders.class).ship(7)).isPositive();
             assertThat(context.getBean(BatonEndpoint.class).state()).containsKeys("clients", "locks");
             assertThat(healthOf(context.getBean("batonHealthContributor"))).startsWith("UP");

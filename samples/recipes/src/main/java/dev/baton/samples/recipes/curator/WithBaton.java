@@ -112,7 +112,7 @@ final class WithBaton {
         DistributedBarrier barrier = DistributedBarrier.on(client, "/barriers/opening");
         barrier.set();
         shop.prepare(barrier::remove);
-        barrier.await(Duration.ofMinutes(1));
+        boolean open = barrier.await(Duration.ofMinutes(1));
         // end::barrier[]
     }
 

@@ -107,7 +107,7 @@ final class TenTasks {
         barrier.set(); // instances that start now wait below
         ledger.log("migrates the schema");
         barrier.remove();
-        barrier.await(Duration.ofMinutes(5)); // returns when the barrier is removed
+        boolean open = barrier.await(Duration.ofMinutes(5)); // true when the barrier is removed
         // end::taskBarrier[]
     }
 

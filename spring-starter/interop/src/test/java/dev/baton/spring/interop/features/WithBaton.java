@@ -90,7 +90,7 @@ class WithBaton {
         DistributedCountDownLatch loaded = DistributedCountDownLatch.on(client, "/latches/loaded");
         loaded.setCount(3);
         orders.load(loaded::countDown);
-        loaded.await(Duration.ofMinutes(1));
+        boolean open = loaded.await(Duration.ofMinutes(1));
         // end::countDownLatch[]
     }
 
