@@ -67,14 +67,15 @@ class DiagnosticsTest {
 
     /** A server with TLS also replies like this to a client without it. */
     @Test
-    void anErrorSaysThatThePortBelongsToAnotherProtocol() {
+    void theDiagnosticsSayThatThePortBelongsToAnotherProtocol() {
         FakeServer.Script http = connection ->
                 connection.sendRaw("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         try (FakeServer fake = new FakeServer(http);
                 BatonClient client = BatonClient.connect(fake.address())) {
-            assertThatThrownBy(() -> client.awaitConnected(Duration.ofSeconds(2)))
-                    .hasMessageContaining("data of another protocol")
-                    .hasMessageContaining("check the port, and whether it needs TLS");
+            assertThatThrownBy(() -> client.withTimeout(Duration.ofSeconds(2)).getData("/x"))
+                    .isInstanceOf(DeadlineExceededException.class);
+            assertThat(client.diagnostics().toString())
+                    .contains("data of another protocol", "check the port, and whether it needs TLS");
         }
     }
 

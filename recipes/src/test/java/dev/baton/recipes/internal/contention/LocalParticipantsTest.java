@@ -1,12 +1,12 @@
 package dev.baton.recipes.internal.contention;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.mockito.Mockito.mock;
 
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.internal.statemachine.ContentionInput;
 import dev.baton.recipes.internal.statemachine.ContentionInput.NodeChanged;
 import dev.baton.recipes.internal.statemachine.ContentionInput.NodeDeleted;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,12 +142,18 @@ class LocalParticipantsTest {
 
     @Test
     void belongToOneClientAndOneNode() {
-        BatonClient client = mock(BatonClient.class);
+        try (BatonClient client = BatonClient.connect("127.0.0.1:1");
+                BatonClient other = BatonClient.connect("127.0.0.1:1")) {
+            LocalParticipants here = LocalParticipants.below(client, "/a/lock");
 
-        LocalParticipants here = LocalParticipants.below(client, "/lock");
-
-        assertThat(LocalParticipants.below(client, "/lock")).isSameAs(here);
-        assertThat(LocalParticipants.below(client, "/other")).isNotSameAs(here);
-        assertThat(LocalParticipants.below(mock(BatonClient.class), "/lock")).isNotSameAs(here);
+            assertThat(LocalParticipants.below(client, "/a/lock")).isSameAs(here);
+            assertThat(LocalParticipants.below(client.withTimeout(Duration.ofSeconds(1)), "/a/lock"))
+                    .isSameAs(here);
+            assertThat(LocalParticipants.below(client.namespace("/a"), "/lock")).isSameAs(here);
+            assertThat(LocalParticipants.below(client.namespace("/b"), "/a/lock"))
+                    .isNotSameAs(here);
+            assertThat(LocalParticipants.below(client, "/other")).isNotSameAs(here);
+            assertThat(LocalParticipants.below(other, "/a/lock")).isNotSameAs(here);
+        }
     }
 }
