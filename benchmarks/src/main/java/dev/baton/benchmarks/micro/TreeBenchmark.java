@@ -2,7 +2,7 @@ package dev.baton.benchmarks.micro;
 
 import dev.baton.data.Acl;
 import dev.baton.server.tree.DataTree;
-import dev.baton.server.tree.SnapshotInput;
+import dev.baton.server.tree.SnapshotParser;
 import dev.baton.server.tree.TreeListener;
 import dev.baton.server.tree.TreeLoader;
 import dev.baton.server.tree.TreeSnapshotter;
@@ -14,7 +14,6 @@ import dev.baton.server.txn.Txn;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
 import dev.baton.wire.io.WireWriter;
-import java.io.ByteArrayInputStream;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -119,7 +118,8 @@ public class TreeBenchmark {
     @Benchmark
     @OperationsPerInvocation(ZNODES)
     public DataTree load() {
-        var in = new ByteArrayInputStream(snapshot);
-        return TreeLoader.load(new SnapshotInput(in::read, RECORD_BYTES_MAX), zxid, SEED);
+        TreeLoader loader = new TreeLoader(SEED);
+        new SnapshotParser(loader, RECORD_BYTES_MAX).parse(snapshot, 0, snapshot.length);
+        return loader.finish(zxid);
     }
 }

@@ -89,6 +89,27 @@ class ArchitectureTest {
         assertThat(rules().map(arguments -> (String) arguments.get()[0])).containsExactlyInAnyOrderElementsOf(declared);
     }
 
+    /** Keeps one parser for each stored format. A further reader uses it, and names itself here. */
+    @Test
+    void theParsersOfLogAndSnapshotHaveTheseCallers() {
+        assertThat(usersOf("dev.baton.server.file.LogFiles"))
+                .containsExactly("FileStorage", "HistoryRewriter", "Recovery", "StoredHistory");
+        assertThat(usersOf("dev.baton.server.file.LogTail")).containsExactly("LogFiles");
+        assertThat(usersOf("dev.baton.server.tree.SnapshotParser"))
+                .containsExactly("QuorumConnection", "SnapshotReader", "TreeLoader");
+    }
+
+    /** Returns the top-level classes of the server that call a class, in alphabetical order. */
+    private static List<String> usersOf(String name) {
+        return PRODUCT.get(name).getAccessesToSelf().stream()
+                .map(access -> access.getOriginOwner().getName().replaceFirst("\\$.*", ""))
+                .filter(user -> user.startsWith("dev.baton.server.") && !user.equals(name))
+                .map(user -> user.substring(user.lastIndexOf('.') + 1))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     /** Checks that the rules find classes to check. */
     @Test
     void theProductIsThere() {

@@ -83,6 +83,17 @@ final class DataDir {
         return numbered(logs(), LOG_PREFIX, false);
     }
 
+    /** Returns the log files that can contain the zxid or a later one. */
+    List<Numbered> logFilesFrom(long zxid) throws IOException {
+        List<Numbered> logs = logFiles();
+        int first = 0;
+        while (first + 1 < logs.size()
+                && Long.compareUnsigned(logs.get(first + 1).zxid(), zxid) <= 0) {
+            first++;
+        }
+        return logs.subList(first, logs.size());
+    }
+
     /** Returns the snapshots in descending order of their zxid. */
     List<Numbered> snapshotFiles() throws IOException {
         List<Numbered> files = numbered(snapshots(), SNAPSHOT_PREFIX, true);

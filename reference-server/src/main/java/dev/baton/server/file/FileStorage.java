@@ -212,7 +212,11 @@ public final class FileStorage implements Storage {
 
     @Override
     public LogCursor read(long afterZxid, long upToZxid) {
-        return FileLogCursor.open(dir, afterZxid, upToZxid);
+        try {
+            return LogFiles.cursor(dir, afterZxid, upToZxid);
+        } catch (IOException e) {
+            throw new StorageException("The log in " + dir.logs() + " cannot be read: " + e, e);
+        }
     }
 
     /** Returns the directory of the snapshots. */

@@ -105,28 +105,15 @@ final class HistoryRewriter {
 
     /** Returns where the last file that begins at or before the zxid must end, or null if it has no later transaction. */
     private @Nullable Cut find(long zxid) throws IOException {
-        Path file = null;
-        for (DataDir.Numbered log : dir.logFiles()) {
-            if (log.zxid() <= zxid) {
-                file = log.path();
-            }
-        }
-        if (file == null) {
-            return null;
-        }
-        try (LogReader in = LogReader.open(file)) {
-            long end = LogFormat.HEADER_BYTES;
-            byte[] entry = in.readHeader() ? in.next() : null;
-            while (entry != null && LogFormat.zxidOf(entry) <= zxid) {
-                end = in.position();
-                entry = in.next();
-            }
-            if (entry == null && in.end().state() == LogTail.State.DAMAGED) {
-                throw new StorageException("Transaction log " + file + " is damaged at byte " + in.position()
-                        + " and cannot be cut at 0x" + Long.toHexString(zxid)
-                        + ". Remove the whole data directory of this member so that it gets its data from the others.");
-            }
-            return entry == null ? null : new Cut(file, end, LogFormat.zxidOf(entry));
+        List<DataDir.Numbered> last = dir.logFilesFrom(zxid).stream()
+                .filter(file -> file.zxid() <= zxid)
+                .toList();
+        try (LogFiles log = new LogFiles(last, zxid)) {
+            return log.next() == null
+                    ? null
+                    : new Cut(log.position().file(), log.position().offset(), log.zxid());
+        } catch (StorageException e) {
+            throw new StorageException("The log cannot be cut at " + Zxid.format(zxid) + ". " + e.getMessage(), e);
         }
     }
 

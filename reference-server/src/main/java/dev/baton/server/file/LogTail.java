@@ -18,11 +18,8 @@ import java.util.zip.Adler32;
  *
  * <p>Files of Apache ZooKeeper lack this mark, and a crash can destroy it. Then two cases show later damage: a complete
  * record with a wrong checksum, and a good record after a bad one that lacks no sector.
- *
- * @param state state of the bytes after the last good record
- * @param position position of the first of these bytes
  */
-record LogTail(State state, long position) {
+final class LogTail {
     enum State {
         /** There are only zeros. */
         CLEAN,
@@ -49,14 +46,17 @@ record LogTail(State state, long position) {
     /** The largest number of bytes that an inspection reads. */
     private static final int INSPECTED_BYTES_MAX = 128 << 20;
 
-    static LogTail inspect(FileChannel channel, long position, long lastZxid) throws IOException {
+    private LogTail() {}
+
+    /** Returns the state of the bytes from a position on, where the record with {@code lastZxid} ends. */
+    static State inspect(FileChannel channel, long position, long lastZxid) throws IOException {
         long end = lastNonZero(channel, position, channel.size()) + 1;
         if (end <= position) {
-            return new LogTail(State.CLEAN, position);
+            return State.CLEAN;
         }
         boolean batchEndsHere = BatchEnd.read(channel, position) != null;
         if (batchEndsHere && end == position + BatchEnd.BYTES) {
-            return new LogTail(State.CLEAN, position);
+            return State.CLEAN;
         }
         long lastBatchEnd = end - BatchEnd.BYTES;
         BatchEnd last = BatchEnd.read(channel, lastBatchEnd);
@@ -68,7 +68,7 @@ record LogTail(State state, long position) {
                     && new Inspection(bytes(channel, position, end), (int) (position % SECTOR_BYTES), lastZxid)
                             .isDamaged();
         }
-        return new LogTail(damaged ? State.DAMAGED : State.TORN, position);
+        return damaged ? State.DAMAGED : State.TORN;
     }
 
     /** Returns whether the bad record was durable, or the last batch lacks no sector. */

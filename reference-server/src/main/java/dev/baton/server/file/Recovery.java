@@ -65,8 +65,6 @@ final class Recovery {
     private final Set<Path> used = new LinkedHashSet<>();
 
     private StartTimes times = StartTimes.NONE;
-    private @Nullable LogTail openEnd;
-    private @Nullable Path openEndFile;
 
     Recovery(DataDir dir, FileStorageOptions options, FileOpener opener, EpochFiles epochs, EnsembleFile ensemble) {
         this.dir = dir;
@@ -93,7 +91,7 @@ final class Recovery {
             throw new StorageException(
                     "There is no snapshot in " + dir.snapshots() + " from 0x" + Long.toHexString(zxid) + " or before.");
         }
-        recovery.replay(dir.logFiles());
+        recovery.replay();
         if (recovery.lastZxid != zxid) {
             throw new StorageException("The log in " + dir.logs() + " ends at 0x" + Long.toHexString(recovery.lastZxid)
                     + " and cannot be cut at 0x" + Long.toHexString(zxid) + ".");
@@ -112,7 +110,11 @@ final class Recovery {
             beginEmpty(logs);
         }
         long loaded = System.nanoTime();
-        replay(logs);
+        LogFiles.Position torn = replay();
+        checkEnd(logs);
+        if (torn != null) {
+            cut(torn.file(), torn.offset());
+        }
         long replayed = System.nanoTime();
         syncUsedFiles();
         times = new StartTimes(
@@ -235,20 +237,16 @@ final class Recovery {
 
     /** Returns whether the log has every transaction after {@code from} up to {@code to}. */
     private boolean logLeads(long from, long to) throws IOException {
-        long last = from;
-        for (DataDir.Numbered file : dir.logFiles()) {
-            try (LogReader in = LogReader.open(file.path())) {
-                byte[] entry = in.readHeader() ? in.next() : null;
-                while (entry != null && Long.compareUnsigned(last, to) < 0) {
-                    long zxid = LogFormat.zxidOf(entry);
-                    if (Zxid.follows(zxid, last)) {
-                        last = zxid;
-                    }
-                    entry = in.next();
+        try (LogFiles log = LogFiles.after(dir, from)) {
+            while (Long.compareUnsigned(log.zxid(), to) < 0) {
+                if (log.next() == null) {
+                    return false;
                 }
             }
+            return true;
+        } catch (StorageException e) {
+            return false;
         }
-        return Long.compareUnsigned(last, to) >= 0;
     }
 
     private void use(DataDir.Numbered file, SnapshotReader.Loaded loaded) {
@@ -270,13 +268,18 @@ final class Recovery {
     private void beginEmpty(List<DataDir.Numbered> logs) throws IOException {
         tree = new DataTree(options.hashSeed());
         digestsFrom = 0;
-        if (hasRecords(logs)) {
+        long first = LogFiles.firstZxid(logs);
+        if (first != Zxid.NONE) {
             if (!options.trustEmpty()) {
                 throw new StorageException(
                         "There are transaction logs in " + dir.logs() + " but no snapshot in " + dir.snapshots()
                                 + ". Without one it is unknown whether the logs are complete. Restore the snapshots,"
                                 + " or set snapshot.trust.empty=true once if the logs come from a server older than"
                                 + " 3.5.");
+            }
+            if (!Zxid.follows(first, lastZxid)) {
+                lastZxid = first - 1;
+                history = ZxidRanges.startingAt(lastZxid);
             }
             return;
         }
@@ -295,37 +298,19 @@ final class Recovery {
         snapshotZxid = 0;
     }
 
-    private static boolean hasRecords(List<DataDir.Numbered> logs) throws IOException {
-        for (DataDir.Numbered log : logs) {
-            try (LogReader in = LogReader.open(log.path())) {
-                if (in.readHeader() && in.next() != null) {
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
     private void writeSnapshot() throws IOException {
         SnapshotWriter.write(dir, opener, tree, tree.lastZxid(), options.compress());
     }
 
-    /** Replays all logs that can contain a transaction after the snapshot. */
-    private void replay(List<DataDir.Numbered> logs) throws IOException {
-        int first = 0;
-        for (int i = 0; i < logs.size(); i++) {
-            if (Long.compareUnsigned(logs.get(i).zxid(), lastZxid + 1) <= 0) {
-                first = i;
+    /** Replays the transactions after the snapshot. Returns where the rest of an interrupted write begins, or null. */
+    private LogFiles.@Nullable Position replay() throws IOException {
+        List<DataDir.Numbered> files = dir.logFilesFrom(lastZxid + 1);
+        files.forEach(file -> used.add(file.path()));
+        try (LogFiles log = new LogFiles(files, lastZxid)) {
+            for (byte[] entry = log.next(); entry != null && log.zxid() <= upTo; entry = log.next()) {
+                apply(entry, log);
             }
-        }
-        for (DataDir.Numbered log : logs.subList(first, logs.size())) {
-            replay(log.path());
-        }
-        if (upTo == Long.MAX_VALUE) {
-            checkEnd(logs);
-        }
-        if (openEnd != null && openEndFile != null && upTo == Long.MAX_VALUE) {
-            cut(openEndFile, openEnd.position());
+            return log.torn();
         }
     }
 
@@ -339,53 +324,31 @@ final class Recovery {
                             + " ensemble.");
         }
         DataDir.Numbered last = logs.isEmpty() ? null : logs.get(logs.size() - 1);
-        if (last != null && Long.compareUnsigned(last.zxid(), lastZxid) > 0 && !mayFollow(last.zxid())) {
-            throw missing(last.zxid(), last.path());
+        if (last != null
+                && Long.compareUnsigned(last.zxid(), lastZxid) > 0
+                && !LogFiles.follows(last.zxid(), lastZxid)) {
+            throw LogFiles.missing(lastZxid, last.zxid(), last.path());
         }
     }
 
-    private void replay(Path file) throws IOException {
-        used.add(file);
-        try (LogReader in = LogReader.open(file)) {
-            if (in.readHeader()) {
-                for (byte[] entry = in.next(); entry != null; entry = in.next()) {
-                    if (LogFormat.zxidOf(entry) > upTo) {
-                        return;
-                    }
-                    replay(entry, file);
-                }
-            }
-            LogTail end = in.end();
-            switch (end.state()) {
-                case CLEAN -> {}
-                case TORN -> {
-                    openEnd = end;
-                    openEndFile = file;
-                }
-                case DAMAGED -> throw damaged(file, end.position(), "the record there does not match its checksum");
-            }
-        }
-    }
-
-    private void replay(byte[] entry, Path file) {
-        long zxid = LogFormat.zxidOf(entry);
-        if (logTxns == 0 && Long.compareUnsigned(zxid, lastZxid) <= 0) {
-            return;
-        }
-        checkFollows(zxid, file);
+    private void apply(byte[] entry, LogFiles log) {
+        long zxid = log.zxid();
         TxnEntry decoded;
         try {
             reader.reset(entry, 0, entry.length);
             decoded = TxnEntry.decode(reader);
         } catch (RuntimeException e) {
             throw new StorageException(
-                    "Transaction 0x" + Long.toHexString(zxid) + " in " + file + " cannot be understood (" + e
+                    "Transaction 0x" + Long.toHexString(zxid) + " in "
+                            + log.position().file()
+                            + " cannot be understood (" + e
                             + "). It may come from a newer version of the server.",
                     e);
         }
         tree.apply(decoded.header(), decoded.txn(), TreeListener.NONE);
         checkDigest(decoded);
-        if (isCountedOn(zxid)) {
+        if (Zxid.isStart(zxid)) {
+            // The counter has overflowed into the next epoch.
             history = ZxidRanges.startingAt(zxid);
         } else {
             history.append(zxid);
@@ -393,50 +356,6 @@ final class Recovery {
         lastZxid = zxid;
         logTxns++;
         logBytes += entry.length + LogFormat.RECORD_OVERHEAD_BYTES;
-    }
-
-    /**
-     * Returns whether the counter of the last epoch overflowed into the next epoch at this zxid. Apache ZooKeeper
-     * allows this, and earlier versions of this server did too.
-     */
-    private boolean isCountedOn(long zxid) {
-        return Zxid.isStart(zxid) && zxid == lastZxid + 1;
-    }
-
-    private void checkFollows(long zxid, Path file) {
-        if (mayFollow(zxid)) {
-            if (!Zxid.follows(zxid, history.last()) && !isCountedOn(zxid)) {
-                history = ZxidRanges.startingAt(zxid - 1);
-            }
-            openEnd = null;
-            return;
-        }
-        if (openEnd != null && openEndFile != null) {
-            throw damaged(
-                    openEndFile, openEnd.position(), "the log goes on in " + file + " at 0x" + Long.toHexString(zxid));
-        }
-        throw missing(zxid, file);
-    }
-
-    private boolean mayFollow(long zxid) {
-        return Zxid.follows(zxid, lastZxid)
-                || isCountedOn(zxid)
-                || options.trustEmpty() && snapshotZxid == RecoveredState.NO_SNAPSHOT && logTxns == 0;
-    }
-
-    private StorageException missing(long zxid, Path file) {
-        return new StorageException("Transactions are missing: after 0x" + Long.toHexString(lastZxid) + " comes 0x"
-                + Long.toHexString(zxid) + " in " + file
-                + ". A log file was removed, or a snapshot newer than the last whole one"
-                + " is damaged. Restore the missing files.");
-    }
-
-    private StorageException damaged(Path file, long position, String why) {
-        return new StorageException(
-                "Transaction log " + file + " is damaged at byte " + position + ", after transaction 0x"
-                        + Long.toHexString(lastZxid) + ": " + why
-                        + ". What follows may have been acknowledged, so it is not dropped."
-                        + " Restore the file from a backup, or the server from another member of the ensemble.");
     }
 
     private void checkDigest(TxnEntry entry) {

@@ -1,27 +1,33 @@
 package dev.baton.server.file;
 
 import dev.baton.server.tree.DataTree;
-import dev.baton.server.tree.SnapshotInput;
+import dev.baton.server.tree.SnapshotParser;
 import dev.baton.server.tree.StoredZnode;
 import dev.baton.server.tree.TreeLoader;
 import dev.baton.wire.io.MalformedRecordException;
+import dev.baton.wire.io.WireReader;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
+import java.io.SequenceInputStream;
 import java.nio.file.Files;
+import java.util.zip.Adler32;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads complete snapshots. It can also check without reading the whole file whether a snapshot may be complete. */
 final class SnapshotReader {
     private static final int BUFFER_BYTES = 1 << 18;
+    private static final int PART_BYTES = 1 << 16;
     private static final byte[] SEAL_END = {0, 0, 0, 1, '/'};
     private static final int GZIP_MAGIC = 0x1F8B;
     private static final int QUICK_BYTES_MIN = 10;
 
-    /** Length of the longest string or buffer in a snapshot. All usual frame limits are far smaller. */
-    private static final int RECORD_BYTES_MAX = 128 << 20;
+    private static final int HEADER_BYTES = 16;
+
+    /** More bytes than the checksums, the digest and the last zxid after the body need. */
+    private static final int TRAILER_BYTES_MAX = 1 << 10;
 
     private final long hashSeed;
 
@@ -43,7 +49,7 @@ final class SnapshotReader {
      * @throws MalformedRecordException if the snapshot is not complete
      */
     Loaded load(DataDir.Numbered file) throws IOException {
-        return load(file, RECORD_BYTES_MAX);
+        return load(file, SnapshotParser.LENGTH_MAX);
     }
 
     /**
@@ -54,25 +60,37 @@ final class SnapshotReader {
      * @throws MalformedRecordException if the snapshot is not complete
      */
     Loaded loadUntrusted(DataDir.Numbered file) throws IOException {
-        return load(file, (int) Math.min(RECORD_BYTES_MAX, Files.size(file.path())));
+        return load(file, (int) Math.min(SnapshotParser.LENGTH_MAX, Files.size(file.path())));
     }
 
-    private Loaded load(DataDir.Numbered file, int recordBytesMax) throws IOException {
+    private Loaded load(DataDir.Numbered file, int lengthMax) throws IOException {
         try (InputStream in = open(file)) {
-            return load(
-                    new SnapshotInput((target, offset, length) -> read(in, target, offset, length), recordBytesMax),
-                    file);
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
+            TreeLoader loader = new TreeLoader(hashSeed);
+            Adler32 adler = new Adler32();
+            InputStream rest = readBody(in, new SnapshotParser(loader, lengthMax), adler);
+            return new Trailer(rest.readNBytes(TRAILER_BYTES_MAX), adler).check(loader.finish(file.zxid()));
         }
     }
 
-    private static int read(InputStream in, byte[] target, int offset, int length) {
-        try {
-            return in.read(target, offset, length);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    /** Reads the header and the body, and adds them to the checksum. Returns the bytes after the end of the parser. */
+    private static InputStream readBody(InputStream in, SnapshotParser parser, Adler32 adler) throws IOException {
+        byte[] header = in.readNBytes(HEADER_BYTES);
+        WireReader fields = new WireReader(header);
+        if (fields.readInt() != SnapshotFormat.MAGIC || fields.readInt() != SnapshotFormat.VERSION) {
+            throw new MalformedRecordException("no snapshot header");
         }
+        adler.update(header);
+        byte[] part = new byte[PART_BYTES];
+        long position = header.length;
+        for (int length = in.read(part); length > 0; length = in.read(part)) {
+            int taken = parser.parse(part, 0, length);
+            adler.update(part, 0, taken);
+            if (parser.isEnded()) {
+                return new SequenceInputStream(new ByteArrayInputStream(part, taken, length - taken), in);
+            }
+            position += length;
+        }
+        throw new MalformedRecordException("a snapshot ends within a record, at byte " + position);
     }
 
     private static InputStream open(DataDir.Numbered file) throws IOException {
@@ -108,55 +126,61 @@ final class SnapshotReader {
      * @throws MalformedRecordException if the snapshot is damaged before the znode
      */
     static @Nullable StoredZnode find(DataDir.Numbered file, String path) throws IOException {
-        try (InputStream raw = open(file)) {
-            SnapshotInput in =
-                    new SnapshotInput((target, offset, length) -> read(raw, target, offset, length), RECORD_BYTES_MAX);
-            readHeader(in);
-            return StoredZnode.find(in, path);
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
+        try (InputStream in = open(file)) {
+            StoredZnode.Finder finder = new StoredZnode.Finder(path);
+            readBody(in, new SnapshotParser(finder, SnapshotParser.LENGTH_MAX), new Adler32());
+            return finder.found();
         }
     }
 
-    private static void readHeader(SnapshotInput in) {
-        if (in.readInt() != SnapshotFormat.MAGIC || in.readInt() != SnapshotFormat.VERSION) {
-            throw new MalformedRecordException("no snapshot header");
-        }
-        in.readLong();
-    }
+    /** The bytes after the body. A checksum of all earlier bytes follows the body, the digest and the last zxid. */
+    private static final class Trailer {
+        private final byte[] bytes;
+        private final WireReader in;
+        private final Adler32 adler;
 
-    private Loaded load(SnapshotInput in, DataDir.Numbered file) {
-        readHeader(in);
-        DataTree tree = TreeLoader.load(in, file.zxid(), hashSeed);
-        checkSeal(in);
-        // Apache ZooKeeper leaves out the digest, the last zxid or both, if its operator wants that.
-        boolean hasDigest = !in.endsAfter(0) && !in.endsAfter(SnapshotFormat.LAST_ZXID_BYTES);
-        Loaded loaded = hasDigest ? digest(in, tree, file.zxid()) : new Loaded(tree, Loaded.NO_DIGEST, true);
-        if (!in.endsAfter(0)) {
-            in.readLong();
-            checkSeal(in);
-        }
-        return loaded;
-    }
+        /** The checksum contains the bytes before this index. */
+        private int summed;
 
-    private static Loaded digest(SnapshotInput in, DataTree tree, long zxid) {
-        long digestZxid = in.readLong();
-        int version = in.readInt();
-        if (version < SnapshotFormat.DIGEST_VERSION) {
-            in.readString();
-            checkSeal(in);
-            return new Loaded(tree, Loaded.NO_DIGEST, true);
+        Trailer(byte[] bytes, Adler32 adler) {
+            this.bytes = bytes;
+            this.in = new WireReader(bytes);
+            this.adler = adler;
         }
-        long digest = in.readLong();
-        checkSeal(in);
-        boolean comparable = version == SnapshotFormat.DIGEST_VERSION && digestZxid == zxid && zxid != 0;
-        return new Loaded(tree, digestZxid, !comparable || digest == tree.digest());
-    }
 
-    private static void checkSeal(SnapshotInput in) {
-        long expected = in.adler32();
-        if (in.readLong() != expected || !in.readString().equals(SnapshotFormat.SEAL)) {
-            throw new MalformedRecordException("wrong checksum");
+        Loaded check(DataTree tree) {
+            checkSeal();
+            // Apache ZooKeeper leaves out the digest, the last zxid or both, if its operator wants that.
+            boolean hasDigest = in.remaining() != 0 && in.remaining() != SnapshotFormat.LAST_ZXID_BYTES;
+            Loaded loaded = hasDigest ? checkDigest(tree) : new Loaded(tree, Loaded.NO_DIGEST, true);
+            if (in.remaining() != 0) {
+                in.readLong();
+                checkSeal();
+            }
+            return loaded;
+        }
+
+        private Loaded checkDigest(DataTree tree) {
+            long digestZxid = in.readLong();
+            int version = in.readInt();
+            if (version < SnapshotFormat.DIGEST_VERSION) {
+                in.readString();
+                checkSeal();
+                return new Loaded(tree, Loaded.NO_DIGEST, true);
+            }
+            long digest = in.readLong();
+            checkSeal();
+            boolean comparable =
+                    version == SnapshotFormat.DIGEST_VERSION && digestZxid == tree.lastZxid() && digestZxid != 0;
+            return new Loaded(tree, digestZxid, !comparable || digest == tree.digest());
+        }
+
+        private void checkSeal() {
+            adler.update(bytes, summed, in.position() - summed);
+            summed = in.position();
+            if (in.readLong() != adler.getValue() || !in.readString().equals(SnapshotFormat.SEAL)) {
+                throw new MalformedRecordException("wrong checksum");
+            }
         }
     }
 

@@ -109,68 +109,15 @@ public final class StoredHistory {
      * @throws StorageException if the log is damaged, or transactions after the snapshot are missing
      */
     public void forEachEntry(long snapshotZxid, Predicate<byte[]> visitor) throws IOException {
-        List<DataDir.Numbered> logs = dir.logFiles();
-        int first = 0;
-        for (int i = 0; i < logs.size(); i++) {
-            if (Long.compareUnsigned(logs.get(i).zxid(), snapshotZxid + 1) <= 0) {
-                first = i;
+        List<DataDir.Numbered> files = dir.logFilesFrom(snapshotZxid + 1);
+        long first = LogFiles.firstZxid(files);
+        boolean older = first != Zxid.NONE && Long.compareUnsigned(first, snapshotZxid) <= 0;
+        try (LogFiles log = new LogFiles(files, older ? first - 1 : snapshotZxid)) {
+            byte[] entry = log.next();
+            while (entry != null && visitor.test(entry)) {
+                entry = log.next();
             }
         }
-        Position position = new Position(snapshotZxid);
-        for (DataDir.Numbered log : logs.subList(first, logs.size())) {
-            if (!read(log.path(), position, visitor)) {
-                return;
-            }
-        }
-    }
-
-    private static final class Position {
-        private final long snapshotZxid;
-        private long last;
-
-        Position(long snapshotZxid) {
-            this.snapshotZxid = snapshotZxid;
-        }
-
-        /** Returns whether a transaction continues the snapshot and the entries until now. */
-        boolean allows(long zxid) {
-            if (last == 0 && Long.compareUnsigned(zxid, snapshotZxid) <= 0) {
-                return true;
-            }
-            long before = last == 0 ? snapshotZxid : last;
-            return Zxid.follows(zxid, before) || Zxid.isStart(zxid) && zxid == before + 1;
-        }
-    }
-
-    /** Reads the entries of a file after the position. Returns false if the visitor does not want more. */
-    private static boolean read(Path file, Position position, Predicate<byte[]> visitor) throws IOException {
-        try (LogReader in = LogReader.open(file)) {
-            byte[] entry = in.readHeader() ? in.next() : null;
-            while (entry != null) {
-                long zxid = LogFormat.zxidOf(entry);
-                if (!position.allows(zxid)) {
-                    throw missing(position, zxid, file);
-                }
-                if (!visitor.test(entry)) {
-                    return false;
-                }
-                position.last = zxid;
-                entry = in.next();
-            }
-            // A server may have written later batches since then, which are not damage.
-            if (in.end().state() == LogTail.State.DAMAGED && !in.hasGrown()) {
-                throw new StorageException("Transaction log " + file + " is damaged at byte " + in.position()
-                        + ", after transaction 0x" + Long.toHexString(position.last)
-                        + ". Use the files of another member.");
-            }
-            return true;
-        }
-    }
-
-    private static StorageException missing(Position position, long zxid, Path file) {
-        long before = position.last == 0 ? position.snapshotZxid : position.last;
-        return new StorageException("Transactions are missing: after 0x" + Long.toHexString(before) + " comes 0x"
-                + Long.toHexString(zxid) + " in " + file + ". Use the files of another member.");
     }
 
     /**
@@ -202,29 +149,22 @@ public final class StoredHistory {
 
     private State replay(SnapshotReader.Loaded loaded, long snapshotZxid, long zxid) throws IOException {
         DataTree tree = loaded.tree();
-        WireReader reader = new WireReader(new byte[0]);
-        long[] last = {snapshotZxid, 0};
-        if (snapshotZxid != zxid) {
-            forEachEntry(snapshotZxid, entry -> {
-                long found = LogFormat.zxidOf(entry);
-                if (Long.compareUnsigned(found, zxid) > 0) {
-                    return false;
+        long last = snapshotZxid;
+        long mismatches = 0;
+        try (LogFiles log = LogFiles.after(dir, snapshotZxid)) {
+            while (last != zxid) {
+                byte[] entry = log.next();
+                if (entry == null || Long.compareUnsigned(log.zxid(), zxid) > 0) {
+                    throw new StorageException("There is no transaction " + Zxid.format(zxid) + " in " + dir.logs()
+                            + ". The last one before is " + Zxid.format(last) + ".");
                 }
-                if (Long.compareUnsigned(found, snapshotZxid) > 0) {
-                    reader.reset(entry, 0, entry.length);
-                    TxnEntry decoded = TxnEntry.decode(reader);
-                    tree.apply(decoded.header(), decoded.txn(), TreeListener.NONE);
-                    last[0] = found;
-                    last[1] += differs(decoded, tree, loaded.digestZxid()) ? 1 : 0;
-                }
-                return true;
-            });
+                TxnEntry decoded = TxnEntry.decode(new WireReader(entry));
+                tree.apply(decoded.header(), decoded.txn(), TreeListener.NONE);
+                last = log.zxid();
+                mismatches += differs(decoded, tree, loaded.digestZxid()) ? 1 : 0;
+            }
         }
-        if (last[0] != zxid) {
-            throw new StorageException("There is no transaction 0x" + Long.toHexString(zxid) + " in " + dir.logs()
-                    + ". The last one before is 0x" + Long.toHexString(last[0]) + ".");
-        }
-        return new State(tree, zxid, last[1]);
+        return new State(tree, zxid, mismatches);
     }
 
     private static boolean differs(TxnEntry entry, DataTree tree, long digestZxid) {

@@ -58,12 +58,11 @@ class FileStorageTest {
     private List<byte[]> entriesOf(byte[] log) throws IOException {
         Path copy = Files.write(dir.resolve("copy"), log);
         List<byte[]> entries = new ArrayList<>();
-        try (LogReader in = LogReader.open(copy)) {
-            assertThat(in.readHeader()).isTrue();
+        try (LogFiles in = new LogFiles(List.of(new DataDir.Numbered(copy, 1)), 0)) {
             for (byte[] entry = in.next(); entry != null; entry = in.next()) {
                 entries.add(entry);
             }
-            assertThat(in.end().state()).isEqualTo(LogTail.State.CLEAN);
+            assertThat(in.torn()).isNull();
         }
         assertThat(entries).hasSize(22);
         return entries;

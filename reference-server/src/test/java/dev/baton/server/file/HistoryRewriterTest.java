@@ -401,7 +401,7 @@ class HistoryRewriterTest {
         FileStorage storage = open();
         assertThatThrownBy(() -> read(storage, 1, 5))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("does not go on behind 0x1 but at 0x4");
+                .hasMessageContaining("Transactions are missing: after 0x1 comes 0x4");
         assertThat(read(storage, 3, 5)).containsExactly(4L, 5L);
         assertThatThrownBy(() -> read(storage, 6, 20))
                 .isInstanceOf(StorageException.class)

@@ -40,8 +40,9 @@ class ReplacedFilesTest {
         }
         assertThat(aside()).singleElement().satisfies(log -> {
             assertThat(log).hasFileName("log.6");
-            try (LogReader in = LogReader.open(log)) {
-                assertThat(in.readHeader()).isTrue();
+            List<DataDir.Numbered> files = List.of(new DataDir.Numbered(log, 6));
+            assertThat(LogFiles.firstZxid(files)).isEqualTo(6);
+            try (LogFiles in = new LogFiles(files, 5)) {
                 for (long zxid = 6; zxid <= 8; zxid++) {
                     assertThat(in.next()).isEqualTo(Entries.create(zxid));
                 }
@@ -77,8 +78,7 @@ class ReplacedFilesTest {
         }
         new ReplacedFiles(data, disk.opener(), 5).copyTail(log, LogFormat.HEADER_BYTES, 1);
         assertThat(aside()).singleElement().satisfies(copy -> {
-            try (LogReader in = LogReader.open(copy)) {
-                assertThat(in.readHeader()).isTrue();
+            try (LogFiles in = new LogFiles(List.of(new DataDir.Numbered(copy, 1)), 0)) {
                 for (long zxid = 1; zxid <= 8; zxid++) {
                     assertThat(in.next()).isEqualTo(Entries.create(zxid));
                 }

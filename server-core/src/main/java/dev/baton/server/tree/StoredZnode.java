@@ -1,7 +1,7 @@
 package dev.baton.server.tree;
 
 import dev.baton.data.Acl;
-import dev.baton.wire.io.MalformedRecordException;
+import dev.baton.wire.io.WireReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -16,69 +16,53 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // no one compares stored znodes
 public record StoredZnode(byte @Nullable [] data, List<Acl> acl, StoredStat stat) {
-    private static final int SKIP_BYTES = 1 << 13;
+    /** Looks for one znode in a snapshot, and stops the parser there. It needs no memory for the other znodes. */
+    public static final class Finder implements SnapshotParser.Visitor {
+        private final byte[] wanted;
+        private final Map<Long, List<Acl>> acls = new HashMap<>();
+        private boolean hasData;
+        private @Nullable StoredZnode found;
 
-    /**
-     * Looks for one znode in the body of a snapshot. Needs no memory for the others.
-     *
-     * @return null if the snapshot does not contain the znode
-     * @throws MalformedRecordException if the bytes before the znode are no valid body
-     */
-    public static @Nullable StoredZnode find(SnapshotInput in, String path) {
-        for (int left = in.readCount(); left > 0; left--) {
-            in.readLong();
-            in.readInt();
+        public Finder(String path) {
+            wanted = (path.equals("/") ? "" : path).getBytes(StandardCharsets.UTF_8);
+            acls.put((long) AclTable.OPEN_REFERENCE, Acl.OPEN);
         }
-        Map<Long, List<Acl>> acls = new HashMap<>();
-        acls.put((long) AclTable.OPEN_REFERENCE, Acl.OPEN);
-        for (int left = in.readCount(); left > 0; left--) {
-            long reference = in.readLong();
-            List<Acl> acl = in.readAcl();
+
+        /** Returns the znode after the parser has ended, or null if the snapshot does not contain it. */
+        public @Nullable StoredZnode found() {
+            return found;
+        }
+
+        @Override
+        public void acl(long reference, @Nullable List<Acl> acl) {
             acls.put(reference, acl == null ? Acl.OPEN : acl);
         }
-        byte[] wanted = (path.equals("/") ? "" : path).getBytes(StandardCharsets.UTF_8);
-        byte[] scratch = new byte[Math.max(SKIP_BYTES, wanted.length)];
-        while (true) {
-            int length = in.readLength();
-            if (length < 0) {
-                throw new MalformedRecordException("a znode in a snapshot has no path");
-            }
-            boolean found = length == wanted.length;
-            if (found) {
-                in.readFully(scratch, 0, length);
-                found = Arrays.equals(scratch, 0, length, wanted, 0, length);
-            } else if (length == 1) {
-                return null; // Only the end of the body has a path of one character.
-            } else {
-                skip(in, length, scratch);
-            }
-            if (found) {
-                byte[] data = in.readNullableBuffer();
-                List<Acl> acl = acls.getOrDefault(in.readLong(), TreeLoader.CLOSED);
-                return new StoredZnode(data, acl, readStat(in));
-            }
-            skip(in, in.readLength(), scratch);
-            in.readLong();
-            in.readFully(scratch, 0, StoredStat.BYTES);
-        }
-    }
 
-    private static void skip(SnapshotInput in, int length, byte[] scratch) {
-        for (int left = length; left > 0; left -= scratch.length) {
-            in.readFully(scratch, 0, Math.min(left, scratch.length));
+        @Override
+        public byte @Nullable [] beginZnode(byte[] path, int pathLength, int dataLength) {
+            hasData = dataLength >= 0;
+            return Arrays.equals(path, 0, pathLength, wanted, 0, wanted.length)
+                    ? new byte[Math.max(0, dataLength)]
+                    : null;
         }
-    }
 
-    private static StoredStat readStat(SnapshotInput in) {
-        return new StoredStat(
-                in.readLong(),
-                in.readLong(),
-                in.readLong(),
-                in.readLong(),
-                in.readInt(),
-                in.readInt(),
-                in.readInt(),
-                in.readLong(),
-                in.readLong());
+        @Override
+        public boolean endZnode(byte[] content, long aclReference, byte[] stat) {
+            WireReader in = new WireReader(stat);
+            found = new StoredZnode(
+                    hasData ? content : null,
+                    acls.getOrDefault(aclReference, TreeLoader.CLOSED),
+                    new StoredStat(
+                            in.readLong(),
+                            in.readLong(),
+                            in.readLong(),
+                            in.readLong(),
+                            in.readInt(),
+                            in.readInt(),
+                            in.readInt(),
+                            in.readLong(),
+                            in.readLong()));
+            return false;
+        }
     }
 }

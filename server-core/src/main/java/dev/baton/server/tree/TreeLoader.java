@@ -1,5 +1,8 @@
 package dev.baton.server.tree;
 
+import static dev.baton.server.tree.SnapshotParser.intAt;
+import static dev.baton.server.tree.SnapshotParser.longAt;
+
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.wire.io.MalformedRecordException;
@@ -11,7 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the body of a snapshot. The server may have taken the snapshot at one moment, or during writes.
+ * Builds a tree from what a {@link SnapshotParser} finds. The server may have taken the snapshot at one moment, or
+ * during writes.
  *
  * <p>The loader repairs what a snapshot taken during writes may lack:
  *
@@ -25,15 +29,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The loader rejects what no server writes: a znode without a parent, and a path that occurs twice.
  */
-public final class TreeLoader {
+public final class TreeLoader implements SnapshotParser.Visitor {
     /** The ACL of a znode whose reference is not in the table. */
     static final List<Acl> CLOSED = List.of(new Acl(0, AclId.ANYONE));
 
-    private final SnapshotInput in;
     private final NameHash hashing;
+    private final SessionTable sessions = new SessionTable();
+    private final AclTable acls = new AclTable();
     private final Map<Long, Integer> references = new HashMap<>();
-    private final byte[] stat = new byte[StoredStat.BYTES];
-    private byte[] path = new byte[256];
+
+    /** Null until the root has ended. */
+    private @Nullable TreeStore store;
+
+    private byte[] path = {};
     private int pathLength;
     /** Path and znode of the latest parent. Most siblings follow each other. */
     private byte[] parentPath = new byte[256];
@@ -43,67 +51,58 @@ public final class TreeLoader {
     private @Nullable Znode previous;
     private int previousLength;
 
-    private TreeLoader(SnapshotInput in, long hashSeed) {
-        this.in = in;
+    /** @param hashSeed see {@link DataTree#DataTree(long)} */
+    public TreeLoader(long hashSeed) {
         this.hashing = new NameHash(hashSeed);
     }
 
     /**
-     * Reads a body from its first count to its terminator. Afterwards, the input is at the next byte.
+     * Returns the tree after the parser has ended.
      *
      * @param zxid the zxid in the name of the snapshot, which becomes the tree's last zxid
-     * @param hashSeed see {@link DataTree#DataTree(long)}
-     * @throws MalformedRecordException if the bytes are no valid body
+     * @throws MalformedRecordException if the snapshot has no znodes
      */
-    public static DataTree load(SnapshotInput in, long zxid, long hashSeed) {
-        TreeStore store = new TreeLoader(in, hashSeed).load();
-        store.lastZxid = zxid;
-        return new DataTree(store);
-    }
-
-    private TreeStore load() {
-        SessionTable sessions = new SessionTable();
-        for (int left = in.readCount(); left > 0; left--) {
-            sessions.put(in.readLong(), in.readInt());
+    public DataTree finish(long zxid) {
+        TreeStore loaded = store;
+        if (loaded == null) {
+            throw withoutRoot();
         }
-        AclTable acls = new AclTable();
-        for (int left = in.readCount(); left > 0; left--) {
-            readAcl(acls);
-        }
-        if (!readPath() || pathLength != 0) {
-            throw new MalformedRecordException("a snapshot does not begin with the root");
-        }
-        TreeStore store = new TreeStore(hashing, sessions, acls, readNode(null, 0, acls));
-        while (readPath()) {
-            readChild(store);
-        }
-        ReservedZnodes.addMissing(store);
+        ReservedZnodes.addMissing(loaded);
         acls.dropUnused();
-        store.quotas.rebuild();
-        return store;
+        loaded.quotas.rebuild();
+        loaded.lastZxid = zxid;
+        return new DataTree(loaded);
     }
 
-    private void readAcl(AclTable acls) {
-        long reference = in.readLong();
-        List<Acl> acl = in.readAcl();
+    private static MalformedRecordException withoutRoot() {
+        return new MalformedRecordException("a snapshot does not begin with the root");
+    }
+
+    @Override
+    public void session(long id, int timeoutMillis) {
+        sessions.put(id, timeoutMillis);
+    }
+
+    @Override
+    public void acl(long reference, @Nullable List<Acl> acl) {
         references.put(reference, acl == null ? AclTable.OPEN_REFERENCE : acls.define(acl));
     }
 
-    /** Reads the next path. Returns false for the terminator. */
-    private boolean readPath() {
-        int length = in.readLength();
-        if (length < 0) {
-            throw new MalformedRecordException("a znode in a snapshot has no path");
+    @Override
+    public byte[] beginZnode(byte[] path, int pathLength, int dataLength) {
+        this.path = path;
+        this.pathLength = pathLength;
+        int name = 0;
+        if (store != null) {
+            name = findParent(store);
+        } else if (pathLength != 0) {
+            throw withoutRoot();
         }
-        if (length > path.length) {
-            path = Arrays.copyOf(path, Math.max(length, 2 * path.length));
-        }
-        in.readFully(path, 0, length);
-        pathLength = length;
-        return length != 1 || path[0] != '/';
+        return ZnodeContent.allocate(path, name, pathLength - name, Math.max(0, dataLength), dataLength < 0);
     }
 
-    private void readChild(TreeStore store) {
+    /** Sets {@link #parent}, and returns where the name begins in the path. */
+    private int findParent(TreeStore store) {
         int slash = pathLength - 1;
         while (slash >= 0 && path[slash] != '/') {
             slash--;
@@ -111,14 +110,10 @@ public final class TreeLoader {
         if (slash < 0 || slash == pathLength - 1) {
             throw new MalformedRecordException("a znode in a snapshot has the path '" + pathText() + "'");
         }
-        Znode under = parentOf(store, slash);
-        if (store.child(under, path, slash + 1, pathLength - slash - 1) != null) {
+        if (store.child(parentOf(store, slash), path, slash + 1, pathLength - slash - 1) != null) {
             throw new MalformedRecordException("a snapshot has the znode '" + pathText() + "' twice");
         }
-        Znode node = readNode(under, slash + 1, store.acls);
-        store.linkStored(node, path, pathLength, stat);
-        previous = node;
-        previousLength = pathLength;
+        return slash + 1;
     }
 
     private Znode parentOf(TreeStore store, int length) {
@@ -146,48 +141,33 @@ public final class TreeLoader {
         return Arrays.equals(path, 0, length, parentPath, 0, length);
     }
 
-    /** Reads what follows the path. This method reads the data directly into its final array. */
-    private Znode readNode(@Nullable Znode under, int nameOffset, AclTable acls) {
-        int dataLength = in.readLength();
-        int dataBytes = Math.max(0, dataLength);
-        byte[] content = ZnodeContent.allocate(path, nameOffset, pathLength - nameOffset, dataBytes, dataLength < 0);
-        in.readFully(content, content.length - dataBytes, dataBytes);
-        long acl = in.readLong();
-        byte[] stored = stat;
-        in.readFully(stored, 0, StoredStat.BYTES);
+    @Override
+    public boolean endZnode(byte[] content, long aclReference, byte[] stat) {
         Znode node = new Znode(
-                under,
+                parent,
                 content,
-                longAt(stored, 0),
-                longAt(stored, StoredStat.CTIME_OFFSET),
-                longAt(stored, StoredStat.OWNER_OFFSET));
-        node.mzxid = longAt(stored, StoredStat.MZXID_OFFSET);
-        node.mtime = longAt(stored, StoredStat.MTIME_OFFSET);
-        node.version = intAt(stored, StoredStat.VERSION_OFFSET);
-        node.cversion = intAt(stored, StoredStat.CVERSION_OFFSET);
-        node.aversion = intAt(stored, StoredStat.AVERSION_OFFSET);
-        node.pzxid = longAt(stored, StoredStat.PZXID_OFFSET);
-        node.aclRef = reference(acl, acls);
+                longAt(stat, 0),
+                longAt(stat, StoredStat.CTIME_OFFSET),
+                longAt(stat, StoredStat.OWNER_OFFSET));
+        node.mzxid = longAt(stat, StoredStat.MZXID_OFFSET);
+        node.mtime = longAt(stat, StoredStat.MTIME_OFFSET);
+        node.version = intAt(stat, StoredStat.VERSION_OFFSET);
+        node.cversion = intAt(stat, StoredStat.CVERSION_OFFSET);
+        node.aversion = intAt(stat, StoredStat.AVERSION_OFFSET);
+        node.pzxid = longAt(stat, StoredStat.PZXID_OFFSET);
+        node.aclRef = reference(aclReference);
         acls.retain(node.aclRef);
-        return node;
+        if (store == null) {
+            store = new TreeStore(hashing, sessions, acls, node);
+        } else {
+            store.linkStored(node, path, pathLength, stat);
+            previous = node;
+            previousLength = pathLength;
+        }
+        return true;
     }
 
-    /**
-     * Reads an int without an array view. This code runs once, at the start, mostly before the JVM would have compiled
-     * such a view.
-     */
-    private static int intAt(byte[] bytes, int offset) {
-        return bytes[offset] << 24
-                | (bytes[offset + 1] & 0xFF) << 16
-                | (bytes[offset + 2] & 0xFF) << 8
-                | bytes[offset + 3] & 0xFF;
-    }
-
-    private static long longAt(byte[] bytes, int offset) {
-        return (long) intAt(bytes, offset) << 32 | intAt(bytes, offset + 4) & 0xFFFF_FFFFL;
-    }
-
-    private int reference(long stored, AclTable acls) {
+    private int reference(long stored) {
         if (stored == AclTable.OPEN_REFERENCE) {
             return AclTable.OPEN_REFERENCE;
         }

@@ -1,5 +1,6 @@
 package dev.baton.server.tree;
 
+import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireWriter;
 import java.util.SplittableRandom;
 
@@ -9,25 +10,24 @@ final class Bodies {
 
     private Bodies() {}
 
-    static SnapshotInput input(byte[] bytes) {
-        return input(bytes, null);
+    /** Parses the body that begins at an offset, and returns where it ends. */
+    static int parse(byte[] bytes, int offset, SnapshotParser.Visitor visitor) {
+        SnapshotParser parser = new SnapshotParser(visitor, LENGTH_MAX);
+        int length = parser.parse(bytes, offset, bytes.length - offset);
+        if (!parser.isEnded()) {
+            throw new MalformedRecordException("the body ends within a record");
+        }
+        return offset + length;
     }
 
-    /** Returns an input whose bytes arrive in portions of random size, or all at once. */
-    static SnapshotInput input(byte[] bytes, SplittableRandom random) {
-        int[] at = {0};
-        return new SnapshotInput(
-                (target, offset, length) -> {
-                    int left = Math.min(length, bytes.length - at[0]);
-                    if (left == 0) {
-                        return -1;
-                    }
-                    int part = random == null ? left : random.nextInt(1, left + 1);
-                    System.arraycopy(bytes, at[0], target, offset, part);
-                    at[0] += part;
-                    return part;
-                },
-                LENGTH_MAX);
+    /** Loads a body whose bytes arrive in parts of random size. */
+    static DataTree read(byte[] body, long zxid, SplittableRandom random) {
+        TreeLoader loader = new TreeLoader(random.nextLong());
+        SnapshotParser parser = new SnapshotParser(loader, LENGTH_MAX);
+        for (int at = 0; !parser.isEnded(); ) {
+            at += parser.parse(body, at, random.nextInt(1, Math.min(300, body.length - at) + 1));
+        }
+        return loader.finish(zxid);
     }
 
     /** Returns the body of a snapshot of an unchanged tree. */
@@ -41,6 +41,8 @@ final class Bodies {
     }
 
     static DataTree read(byte[] body, long zxid) {
-        return TreeLoader.load(input(body), zxid, DataTree.DEFAULT_HASH_SEED);
+        TreeLoader loader = new TreeLoader(DataTree.DEFAULT_HASH_SEED);
+        parse(body, 0, loader);
+        return loader.finish(zxid);
     }
 }

@@ -44,7 +44,7 @@ class FuzzySnapshotTest {
         for (int left = random.nextInt(10); left > 0; left--) {
             since.add(history.next());
         }
-        DataTree tree = TreeLoader.load(Bodies.input(body), begin, DataTree.DEFAULT_HASH_SEED);
+        DataTree tree = Bodies.read(body, begin);
         for (int round = 0; round < 2; round++) {
             // The second round simulates a crash during the replay, and a start from the same snapshot with more
             // transactions.

@@ -10,6 +10,7 @@ import dev.baton.wire.io.WireReader;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.zip.Adler32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,10 +83,13 @@ class GoldenTreeTest {
     @ValueSource(strings = {"snapshot.0", "snapshot.16"})
     void snapshotsLoad(String name) {
         JsonNode listing = StorageVectors.listing(name);
-        SnapshotInput in = StorageVectors.snapshot(name);
-        DataTree tree = TreeLoader.load(in, 0x16, DataTree.DEFAULT_HASH_SEED);
+        TreeLoader loader = new TreeLoader(DataTree.DEFAULT_HASH_SEED);
+        byte[] file = StorageVectors.file(name);
+        WireReader in = new WireReader(file);
+        in.skip(StorageVectors.parseSnapshot(name, loader));
+        DataTree tree = loader.finish(0x16);
         TreeImage.audit(tree).assertSameAs(new TreeImage(StorageVectors.nodes(listing), sessions(listing)));
-        assertThat(in.adler32()).isEqualTo(StorageVectors.hex(listing.get("checksum1")));
+        assertThat(adler32(file, in.position())).isEqualTo(StorageVectors.hex(listing.get("checksum1")));
         assertThat(in.readLong()).isEqualTo(StorageVectors.hex(listing.get("checksum1")));
         assertThat(in.readString()).isEqualTo("/");
         // zxid 0 in the trailer means that the server knew no digest.
@@ -93,14 +97,22 @@ class GoldenTreeTest {
         assertThat(in.readInt()).isEqualTo(TxnDigest.VERSION);
         long digest = in.readLong();
         assertThat(digest).isEqualTo(digestZxid == 0 ? 0 : tree.digest());
-        assertThat(in.adler32()).isEqualTo(StorageVectors.hex(listing.get("checksum2")));
-        assertThat(in.endsAfter(0)).isFalse();
+        assertThat(adler32(file, in.position())).isEqualTo(StorageVectors.hex(listing.get("checksum2")));
+        assertThat(in.remaining()).isPositive();
+    }
+
+    private static long adler32(byte[] bytes, int length) {
+        Adler32 adler = new Adler32();
+        adler.update(bytes, 0, length);
+        return adler.getValue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"snapshot.0", "snapshot.16"})
     void whatWeWriteLoadsBackEqual(String name) {
-        DataTree tree = TreeLoader.load(StorageVectors.snapshot(name), 0x16, DataTree.DEFAULT_HASH_SEED);
+        TreeLoader loader = new TreeLoader(DataTree.DEFAULT_HASH_SEED);
+        StorageVectors.parseSnapshot(name, loader);
+        DataTree tree = loader.finish(0x16);
         byte[] body = Bodies.write(tree);
         DataTree again = Bodies.read(body, 0x16);
         TreeImage.audit(again).assertSameAs(TreeImage.audit(tree));

@@ -48,13 +48,9 @@ public final class StorageVectors {
         return entries;
     }
 
-    /** Opens a snapshot file after its header of 16 bytes. */
-    static SnapshotInput snapshot(String name) {
-        byte[] bytes = file(name);
-        SnapshotInput in = Bodies.input(bytes);
-        in.readLong();
-        in.readLong();
-        return in;
+    /** Parses a snapshot file after its header of 16 bytes, and returns where its body ends. */
+    static int parseSnapshot(String name, SnapshotParser.Visitor visitor) {
+        return Bodies.parse(file(name), 16, visitor);
     }
 
     /** Returns the znodes of a listing by path. */

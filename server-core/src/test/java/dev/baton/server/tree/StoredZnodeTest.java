@@ -28,7 +28,9 @@ class StoredZnodeTest {
         out.writeBuffer(null);
         out.writeLong(reference);
         out.writeBytes(new byte[StoredStat.BYTES], 0, StoredStat.BYTES);
-        StoredZnode root = StoredZnode.find(Bodies.input(out.toByteArray()), "/");
+        StoredZnode.Finder finder = new StoredZnode.Finder("/");
+        Bodies.parse(out.toByteArray(), 0, finder);
+        StoredZnode root = finder.found();
         assertThat(root).isNotNull();
         return root.acl();
     }

@@ -67,7 +67,7 @@ class TreeSnapshotterTest {
         byte[] body = out.toByteArray();
         BodyReader.read(body).assertSameAs(expected);
 
-        DataTree loaded = TreeLoader.load(Bodies.input(body, random), zxid, random.nextLong());
+        DataTree loaded = Bodies.read(body, zxid, random);
         if (expected.nodes().containsKey("/zookeeper")) {
             assertThat(loaded.digest()).isEqualTo(digest);
         }

@@ -1,7 +1,7 @@
 package dev.baton.simulation.disk;
 
 import dev.baton.server.tree.DataTree;
-import dev.baton.server.tree.SnapshotInput;
+import dev.baton.server.tree.SnapshotParser;
 import dev.baton.server.tree.TreeLoader;
 import dev.baton.server.tree.TreeSnapshotter;
 import dev.baton.wire.io.WireWriter;
@@ -26,15 +26,8 @@ public final class SnapshotBodies {
 
     /** Returns the tree that was written at this zxid. */
     public static DataTree load(byte[] body, long zxid) {
-        int[] at = {0};
-        SnapshotInput input = new SnapshotInput(
-                (target, offset, length) -> {
-                    int part = Math.min(length, body.length - at[0]);
-                    System.arraycopy(body, at[0], target, offset, part);
-                    at[0] += part;
-                    return part == 0 ? -1 : part;
-                },
-                LENGTH_MAX);
-        return TreeLoader.load(input, zxid, DataTree.DEFAULT_HASH_SEED);
+        TreeLoader loader = new TreeLoader(DataTree.DEFAULT_HASH_SEED);
+        new SnapshotParser(loader, LENGTH_MAX).parse(body, 0, body.length);
+        return loader.finish(zxid);
     }
 }

@@ -3,10 +3,10 @@ package dev.baton.server.net.peer;
 import dev.baton.server.net.FrameBuffer;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.storage.SnapshotReceiver;
+import dev.baton.server.tree.SnapshotParser;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.wire.QuorumCodec;
 import dev.baton.server.zab.wire.QuorumFrames;
-import dev.baton.server.zab.wire.SnapshotStream;
 import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
@@ -41,7 +41,6 @@ final class QuorumConnection extends ChannelInboundHandlerAdapter {
      */
     private static final int BURST_BYTES = 1 << 17;
 
-    private static final int SNAPSHOT_STRING_BYTES_MAX = 128 << 20;
     private static final long INTAKE_RETRY_MILLIS = 5;
 
     private final QuorumConnectionManager connections;
@@ -53,7 +52,7 @@ final class QuorumConnection extends ChannelInboundHandlerAdapter {
     private long peer = NOBODY;
     private @Nullable PeerLoginCheck login;
     private @Nullable Future<?> helloTimer;
-    private @Nullable SnapshotStream stream;
+    private @Nullable SnapshotParser stream;
     private @Nullable SnapshotReceiver receiver;
     private @Nullable LogStreamer feed;
     private boolean silent;
@@ -283,7 +282,7 @@ final class QuorumConnection extends ChannelInboundHandlerAdapter {
         connections.received(this, message);
         if (message instanceof PeerMessage.Snap snap && !silent) {
             receiver = connections.receiveSnapshot(snap.zxid());
-            stream = new SnapshotStream(SNAPSHOT_STRING_BYTES_MAX);
+            stream = new SnapshotParser(SnapshotParser.Visitor.NONE, SnapshotParser.LENGTH_MAX);
         }
         return true;
     }
@@ -329,18 +328,25 @@ final class QuorumConnection extends ChannelInboundHandlerAdapter {
     /**
      * Passes the received part of a snapshot to the storage. Returns whether packets can follow in the received bytes.
      */
-    private boolean takeSnapshot(SnapshotStream running) {
+    private boolean takeSnapshot(SnapshotParser running) {
         SnapshotReceiver target = receiver;
         if (target == null) {
             throw new IllegalStateException("a snapshot without a receiver");
         }
-        int taken = running.take(frames.array(), frames.position(), frames.readable(), target::write);
-        frames.skip(taken);
-        connections.snapshotProgress(this, running.isEnded());
-        if (!running.isEnded()) {
+        int body = running.parse(frames.array(), frames.position(), frames.readable());
+        if (body > 0) {
+            target.write(frames.array(), frames.position(), body);
+            frames.skip(body);
+        }
+        int signature = running.isEnded()
+                ? QuorumFrames.signatureBytes(frames.array(), frames.position(), frames.position() + frames.readable())
+                : QuorumFrames.INCOMPLETE;
+        connections.snapshotProgress(this, signature != QuorumFrames.INCOMPLETE);
+        if (signature == QuorumFrames.INCOMPLETE) {
             waitForIntake();
             return false;
         }
+        frames.skip(signature);
         stream = null;
         target.finish();
         return true;

@@ -10,7 +10,7 @@ import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.Storage;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerMessage;
-import dev.baton.server.zab.wire.SnapshotStream;
+import dev.baton.server.zab.wire.QuorumFrames;
 import io.netty.channel.socket.SocketChannel;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -286,7 +286,7 @@ final class QuorumConnectionManager {
             case STREAM_LOG -> streamLog(connection, (PeerCommand.StreamLog) command);
             case SNAPSHOT_BEGIN -> connection.send(new PeerMessage.Snap(((PeerCommand.SnapshotBegin) command).zxid()));
             case SNAPSHOT_BYTES -> connection.sendRaw(((PeerCommand.SnapshotBytes) command).bytes());
-            case SNAPSHOT_END -> connection.sendRaw(SnapshotStream.signature());
+            case SNAPSHOT_END -> connection.sendRaw(QuorumFrames.signature());
             case CONNECT, DISCONNECT -> throw new IllegalStateException(command.kind() + " concerns no link");
         }
     }

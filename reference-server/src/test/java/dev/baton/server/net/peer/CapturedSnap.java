@@ -1,6 +1,6 @@
 package dev.baton.server.net.peer;
 
-import dev.baton.server.zab.wire.SnapshotStream;
+import dev.baton.server.zab.wire.QuorumFrames;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -50,6 +50,6 @@ final class CapturedSnap {
     /** Returns the body of the snapshot without its signature. */
     static byte[] body() {
         byte[] stream = pieces().get(STREAM_INDEX);
-        return Arrays.copyOf(stream, stream.length - SnapshotStream.signature().length);
+        return Arrays.copyOf(stream, stream.length - QuorumFrames.signature().length);
     }
 }

@@ -2,6 +2,8 @@ package dev.baton.server.zab.wire;
 
 import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * Finds the end of a packet. The stream has no frames, and a packet ends with its last field. So this class adds the
@@ -13,6 +15,9 @@ public final class QuorumFrames {
 
     private static final int FIXED_BYTES = Integer.BYTES + Long.BYTES;
     private static final int IDENTITIES_MAX = 10_000;
+
+    /** The string that follows the body of a snapshot, with its length in front. */
+    private static final byte[] SIGNATURE = "\0\0\0\nBenWasHere".getBytes(StandardCharsets.US_ASCII);
 
     private QuorumFrames() {}
 
@@ -39,6 +44,28 @@ public final class QuorumFrames {
             }
         }
         return walk.length();
+    }
+
+    /**
+     * Returns the signature that ends the data after a SNAP. These data have no length, and the next packet follows.
+     *
+     * @protocol quorum-wire.md#6-phase-2-synchronisation
+     */
+    public static byte[] signature() {
+        return SIGNATURE.clone();
+    }
+
+    /**
+     * Returns the length of the signature that begins at {@code offset}, or {@link #INCOMPLETE}.
+     *
+     * @throws MalformedRecordException as soon as the available bytes cannot begin the signature
+     */
+    public static int signatureBytes(byte[] bytes, int offset, int limit) {
+        int length = Math.min(SIGNATURE.length, limit - offset);
+        if (!Arrays.equals(bytes, offset, offset + length, SIGNATURE, 0, length)) {
+            throw new MalformedRecordException("a snapshot stream ends without its signature");
+        }
+        return length == SIGNATURE.length ? length : INCOMPLETE;
     }
 
     /** A cursor that may reach the end of the available bytes without an error. */

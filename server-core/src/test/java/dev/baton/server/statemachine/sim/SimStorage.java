@@ -4,7 +4,7 @@ import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageOp;
 import dev.baton.server.tree.DataTree;
-import dev.baton.server.tree.SnapshotInput;
+import dev.baton.server.tree.SnapshotParser;
 import dev.baton.server.tree.TreeListener;
 import dev.baton.server.tree.TreeLoader;
 import dev.baton.server.txn.TxnEntry;
@@ -64,16 +64,9 @@ final class SimStorage {
     }
 
     static DataTree load(byte[] body, long zxid) {
-        int[] at = {0};
-        SnapshotInput input = new SnapshotInput(
-                (target, offset, length) -> {
-                    int part = Math.min(length, body.length - at[0]);
-                    System.arraycopy(body, at[0], target, offset, part);
-                    at[0] += part;
-                    return part == 0 ? -1 : part;
-                },
-                LENGTH_MAX);
-        return TreeLoader.load(input, zxid, DataTree.DEFAULT_HASH_SEED);
+        TreeLoader loader = new TreeLoader(DataTree.DEFAULT_HASH_SEED);
+        new SnapshotParser(loader, LENGTH_MAX).parse(body, 0, body.length);
+        return loader.finish(zxid);
     }
 
     RecoveredState recover() {

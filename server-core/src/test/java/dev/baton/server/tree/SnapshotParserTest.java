@@ -1,17 +1,15 @@
-package dev.baton.server.zab.wire;
+package dev.baton.server.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
-import dev.baton.server.tree.DataTree;
-import dev.baton.server.tree.TreeListener;
-import dev.baton.server.tree.TreeSnapshotter;
 import dev.baton.server.txn.CreateSessionTxn;
 import dev.baton.server.txn.CreateTxn;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
+import dev.baton.server.zab.wire.QuorumFrames;
 import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireWriter;
 import java.util.List;
@@ -20,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that the stream finds the end of a snapshot, wherever the network splits it. */
-class SnapshotStreamTest {
+/** Checks that the parser finds the end of a snapshot, wherever the network splits it. */
+class SnapshotParserTest {
     private static final int LENGTH_MAX = 1 << 20;
     private static final byte[] NEXT_PACKET = {0, 0, 0, 10};
 
@@ -32,42 +30,39 @@ class SnapshotStreamTest {
             byte[] body = bodyOf(seed);
             WireWriter all = new WireWriter();
             all.writeBytes(body, 0, body.length);
-            all.writeBytes(SnapshotStream.signature(), 0, SnapshotStream.signature().length);
+            all.writeBytes(QuorumFrames.signature(), 0, QuorumFrames.signature().length);
             all.writeBytes(NEXT_PACKET, 0, NEXT_PACKET.length);
             byte[] bytes = all.toByteArray();
-            SnapshotStream stream = new SnapshotStream(LENGTH_MAX);
-            WireWriter taken = new WireWriter();
+            SnapshotParser parser = new SnapshotParser(SnapshotParser.Visitor.NONE, LENGTH_MAX);
             Random random = new Random(seed);
             int at = 0;
-            while (!stream.isEnded()) {
-                int piece = Math.min(1 + random.nextInt(pieceMax), bytes.length - at);
-                at += stream.take(bytes, at, piece, taken::writeBytes);
+            while (!parser.isEnded()) {
+                at += parser.parse(bytes, at, Math.min(1 + random.nextInt(pieceMax), bytes.length - at));
             }
-            assertThat(taken.toByteArray()).isEqualTo(body);
+            assertThat(at).isEqualTo(body.length);
+            assertThat(parser.parse(bytes, at, bytes.length - at)).isZero();
+            at += QuorumFrames.signatureBytes(bytes, at, bytes.length);
             assertThat(bytes.length - at).isEqualTo(NEXT_PACKET.length);
-            assertThat(stream.take(bytes, at, NEXT_PACKET.length, taken::writeBytes))
-                    .isZero();
         }
     }
 
     @Test
     void aStreamWithoutItsSignatureIsRefused() {
-        byte[] body = bodyOf(1);
-        SnapshotStream stream = new SnapshotStream(LENGTH_MAX);
-        stream.take(body, 0, body.length, (bytes, offset, length) -> {});
-        assertThat(stream.isEnded()).isFalse();
-        assertThatThrownBy(() -> stream.take(new byte[] {0, 0, 0, 11}, 0, 4, (bytes, offset, length) -> {}))
+        byte[] signature = QuorumFrames.signature();
+        assertThat(signature).startsWith(0, 0, 0, 10).hasSize(14);
+        assertThat(QuorumFrames.signatureBytes(signature, 0, 13)).isEqualTo(QuorumFrames.INCOMPLETE);
+        assertThatThrownBy(() -> QuorumFrames.signatureBytes(new byte[] {0, 0, 0, 11}, 0, 4))
                 .isInstanceOf(MalformedRecordException.class);
     }
 
     @Test
     void aLengthBeyondTheBoundIsRefused() {
-        SnapshotStream stream = new SnapshotStream(10);
+        SnapshotParser parser = new SnapshotParser(SnapshotParser.Visitor.NONE, 10);
         WireWriter bytes = new WireWriter();
         bytes.writeInt(0);
         bytes.writeInt(0);
         bytes.writeInt(11);
-        assertThatThrownBy(() -> stream.take(bytes.array(), 0, bytes.size(), (array, offset, length) -> {}))
+        assertThatThrownBy(() -> parser.parse(bytes.array(), 0, bytes.size()))
                 .isInstanceOf(MalformedRecordException.class);
     }
 

@@ -1,0 +1,294 @@
+package dev.baton.server.file;
+
+import dev.baton.server.storage.LogCursor;
+import dev.baton.server.storage.StorageException;
+import dev.baton.server.zab.log.Zxid;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Iterator;
+import java.util.List;
+import java.util.zip.Adler32;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the entries after a zxid from the log files, with one record and a buffer in memory. The reader fails if
+ * entries are missing or damaged. It passes over what a crash left at the end of a file.
+ *
+ * <p>A server may write the log meanwhile, and remove the zeros at the end of a finished file.
+ *
+ * @protocol storage.md#2-transaction-log-file
+ */
+final class LogFiles implements AutoCloseable {
+    private static final int BUFFER_BYTES = 1 << 18;
+
+    /** A place in a log file. */
+    record Position(Path file, long offset) {}
+
+    private final Iterator<DataDir.Numbered> files;
+    private final long after;
+    private final Adler32 adler = new Adler32();
+
+    /** The zxid of the last returned entry, or the zxid at which the reader began. */
+    private long zxid;
+
+    private boolean containsStart;
+    private @Nullable Position torn;
+
+    /** The file of the last record. Its channel is null after its end. */
+    private Path file = Path.of("");
+
+    private @Nullable FileChannel channel;
+    private ByteBuffer buffer = ByteBuffer.allocate(0);
+    private long size;
+
+    /** The beginning, the end and the zxid of the last good record in the file. */
+    private long recordBegin;
+
+    private long recordEnd;
+    private long recordZxid;
+
+    /** Creates a reader for the entries after a zxid in these files. */
+    LogFiles(List<DataDir.Numbered> files, long after) {
+        this.files = files.iterator();
+        this.after = after;
+        this.zxid = after;
+    }
+
+    /** Creates a reader for all entries after a zxid. */
+    static LogFiles after(DataDir dir, long zxid) throws IOException {
+        return new LogFiles(dir.logFilesFrom(zxid + 1), zxid);
+    }
+
+    /** Returns the zxid of the first record in these files, or {@link Zxid#NONE} if they have no records. */
+    static long firstZxid(List<DataDir.Numbered> files) throws IOException {
+        try (LogFiles log = new LogFiles(files, Zxid.NONE)) {
+            return log.nextRecord() == null ? Zxid.NONE : log.recordZxid;
+        }
+    }
+
+    /**
+     * Returns the next entry, or null at the end of the log.
+     *
+     * @throws StorageException if the log is damaged, or the entry does not follow the one before
+     */
+    byte @Nullable [] next() throws IOException {
+        byte[] entry = nextRecord();
+        while (entry != null && zxid == after && Long.compareUnsigned(recordZxid, after) <= 0) {
+            containsStart |= recordZxid == after;
+            entry = nextRecord();
+        }
+        if (entry == null) {
+            return null;
+        }
+        if (!follows(recordZxid, zxid)) {
+            throw torn == null
+                    ? missing(zxid, recordZxid, file)
+                    : damaged(torn, "the log goes on in " + file + " at " + Zxid.format(recordZxid));
+        }
+        torn = null;
+        zxid = recordZxid;
+        return entry;
+    }
+
+    /**
+     * Returns whether a log can have these zxids in a row. The counter can also overflow into the next epoch. Apache
+     * ZooKeeper allows this, and earlier versions of this server did too.
+     */
+    static boolean follows(long next, long last) {
+        return next == last + 1 || Zxid.follows(next, last);
+    }
+
+    /** Returns the zxid of the last returned entry, or the zxid at which the reader began. */
+    long zxid() {
+        return zxid;
+    }
+
+    /** Returns where the record of the last returned entry begins. */
+    Position position() {
+        return new Position(file, recordBegin);
+    }
+
+    /** Returns where the rest of an interrupted write begins, or null if none follows the last returned entry. */
+    @Nullable
+    Position torn() {
+        return torn;
+    }
+
+    /** Returns the entry in the next good record, whatever its zxid is. */
+    private byte @Nullable [] nextRecord() throws IOException {
+        while (channel != null || files.hasNext()) {
+            FileChannel in = channel;
+            if (in == null) {
+                openFile(files.next().path());
+                continue;
+            }
+            byte[] entry = readRecord(in);
+            if (entry != null) {
+                return entry;
+            }
+            LogTail.State tail = LogTail.inspect(in, recordEnd, recordZxid);
+            endFile(tail == LogTail.State.DAMAGED && hasGrown(in) ? LogTail.State.CLEAN : tail);
+        }
+        return null;
+    }
+
+    private void openFile(Path next) throws IOException {
+        FileChannel in = FileChannel.open(next, StandardOpenOption.READ);
+        channel = in;
+        file = next;
+        size = in.size();
+        recordEnd = 0;
+        recordZxid = Zxid.NONE;
+        buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, size)).limit(0);
+        if (size < LogFormat.HEADER_BYTES) {
+            endFile(LogTail.inspect(in, recordEnd, recordZxid));
+            return;
+        }
+        fill(in, LogFormat.HEADER_BYTES);
+        int magic = buffer.getInt();
+        int version = buffer.getInt();
+        buffer.getLong();
+        recordEnd = LogFormat.HEADER_BYTES;
+        if (magic == 0 && version == 0) {
+            endFile(LogTail.inspect(in, recordEnd, recordZxid));
+        } else if (magic != LogFormat.MAGIC || version != LogFormat.VERSION) {
+            throw damaged(new Position(file, 0), "the file does not begin with the header of a log");
+        }
+    }
+
+    /** Closes the file, and fails if the bytes after its last good record are damaged. */
+    private void endFile(LogTail.State tail) throws IOException {
+        Position end = new Position(file, recordEnd);
+        if (tail == LogTail.State.DAMAGED) {
+            throw damaged(end, "the record there does not match its checksum");
+        }
+        if (tail == LogTail.State.TORN) {
+            torn = end;
+        }
+        close();
+    }
+
+    /** Returns whether a good record follows now. Then a server has written later batches, which are not damage. */
+    private boolean hasGrown(FileChannel in) throws IOException {
+        size = in.size();
+        in.position(recordEnd);
+        buffer.limit(0);
+        return readRecord(in) != null;
+    }
+
+    /** Returns the entry in the next record of the file, or null if no good record follows. */
+    private byte @Nullable [] readRecord(FileChannel in) throws IOException {
+        long entryBytesMax = size - recordEnd - LogFormat.RECORD_OVERHEAD_BYTES;
+        if (entryBytesMax < 0) {
+            return null;
+        }
+        try {
+            fill(in, LogFormat.RECORD_HEADER_BYTES);
+            long checksum = buffer.getLong();
+            int length = buffer.getInt();
+            if (length < LogFormat.ENTRY_BYTES_MIN || length > entryBytesMax) {
+                return null;
+            }
+            byte[] entry = new byte[length];
+            int buffered = Math.min(buffer.remaining(), length);
+            buffer.get(entry, 0, buffered);
+            read(in, ByteBuffer.wrap(entry).position(buffered), length);
+            fill(in, 1);
+            adler.reset();
+            adler.update(entry);
+            if (buffer.get() != LogFormat.END_OF_RECORD || adler.getValue() != checksum) {
+                return null;
+            }
+            recordBegin = recordEnd;
+            recordEnd += length + LogFormat.RECORD_OVERHEAD_BYTES;
+            recordZxid = LogFormat.zxidOf(entry);
+            return entry;
+        } catch (EOFException e) {
+            // The server has removed the zeros after the last record.
+            return null;
+        }
+    }
+
+    private void fill(FileChannel in, int bytes) throws IOException {
+        if (buffer.remaining() < bytes) {
+            read(in, buffer.compact(), bytes);
+            buffer.flip();
+        }
+    }
+
+    private void read(FileChannel in, ByteBuffer target, int upTo) throws IOException {
+        while (target.position() < upTo) {
+            if (in.read(target) < 0) {
+                throw new EOFException(file + " became shorter while it was read");
+            }
+        }
+    }
+
+    static StorageException missing(long last, long next, Path file) {
+        return new StorageException("Transactions are missing: after " + Zxid.format(last) + " comes "
+                + Zxid.format(next) + " in " + file + ". A log file was removed, or a snapshot newer than the last"
+                + " whole one is damaged. Restore the missing files, or use the files of another member.");
+    }
+
+    private StorageException damaged(Position position, String why) {
+        return new StorageException("Transaction log " + position.file() + " is damaged at byte " + position.offset()
+                + ", after transaction " + Zxid.format(zxid) + ": " + why
+                + ". What follows may have been acknowledged, so it is not dropped."
+                + " Restore the file from a backup, or the server from another member of the ensemble.");
+    }
+
+    @Override
+    public void close() throws IOException {
+        FileChannel in = channel;
+        channel = null;
+        if (in != null) {
+            in.close();
+        }
+    }
+
+    /**
+     * Opens the log for a learner, as {@link dev.baton.server.storage.Storage#read} describes. A new epoch can follow
+     * any zxid. So the cursor needs the entry or the snapshot at {@code after} to prove that a purge has left no gap.
+     */
+    static LogCursor cursor(DataDir dir, long after, long upTo) throws IOException {
+        boolean snapshot = dir.snapshotFiles().stream().anyMatch(file -> file.zxid() == after);
+        LogFiles log = new LogFiles(dir.logFilesFrom(after), after);
+        return new LogCursor() {
+            @Override
+            public byte @Nullable [] next() {
+                long last = log.zxid;
+                try {
+                    byte[] entry = last < upTo ? log.next() : null;
+                    if (entry == null && last < upTo) {
+                        throw new StorageException("The log in " + dir.logs() + " ends at " + Zxid.format(last)
+                                + " instead of " + Zxid.format(upTo) + ".");
+                    }
+                    if (last == after && log.zxid > after + 1 && !snapshot && !log.containsStart) {
+                        throw missing(after, log.zxid, log.file);
+                    }
+                    return entry;
+                } catch (IOException e) {
+                    throw new StorageException("The log in " + dir.logs() + " cannot be read: " + e, e);
+                }
+            }
+
+            @Override
+            public long zxid() {
+                return log.zxid;
+            }
+
+            @Override
+            public void close() {
+                try {
+                    log.close();
+                } catch (IOException e) {
+                    throw new StorageException("A log file in " + dir.logs() + " cannot be closed: " + e, e);
+                }
+            }
+        };
+    }
+}

@@ -1,0 +1,272 @@
+package dev.baton.server.tree;
+
+import dev.baton.data.Acl;
+import dev.baton.data.AclId;
+import dev.baton.wire.io.MalformedRecordException;
+import dev.baton.wire.io.WireReader;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses the body of a snapshot: sessions, ACLs, znodes, and the path "/" at the end. The bytes can arrive in parts of
+ * any size, from a file or from another member. The parser keeps one path or ACL at a time, and copies the data of a
+ * znode directly into their final array.
+ *
+ * @protocol storage.md#51-body-also-the-snap-stream-between-servers
+ */
+public final class SnapshotParser {
+    /** Length of the longest string or buffer in a snapshot. All usual frame limits are far smaller. */
+    public static final int LENGTH_MAX = 128 << 20;
+
+    /** Receives the content of a snapshot in its order. */
+    public interface Visitor {
+        /** Ignores the content. With it, the parser only finds the end of the body. */
+        Visitor NONE = new Visitor() {};
+
+        default void session(long id, int timeoutMillis) {}
+
+        /** @param acl null if it allows everything */
+        default void acl(long reference, @Nullable List<Acl> acl) {}
+
+        /**
+         * Begins a znode. The root has the empty path. The parser does not change the path until the znode ends.
+         *
+         * @param dataLength -1 if the znode has no data
+         * @return the array into whose last bytes the parser copies the data, or null to skip the znode
+         */
+        default byte @Nullable [] beginZnode(byte[] path, int pathLength, int dataLength) {
+            return null;
+        }
+
+        /**
+         * Ends a znode that the parser did not skip, and returns whether the parser continues.
+         *
+         * @param content the array from {@link #beginZnode}
+         * @param stat begins with an encoded {@link StoredStat}, and is valid only during the call
+         */
+        default boolean endZnode(byte[] content, long aclReference, byte[] stat) {
+            return true;
+        }
+    }
+
+    /** The fields of a body, in their order. */
+    private enum Field {
+        SESSION_COUNT,
+        SESSION,
+        ACL_COUNT,
+        ACL_REFERENCE_AND_ENTRY_COUNT,
+        PERMS_AND_SCHEME_LENGTH,
+        SCHEME,
+        ID_LENGTH,
+        ID,
+        PATH_LENGTH,
+        PATH,
+        DATA_LENGTH,
+        DATA,
+        ZNODE_ACL,
+        STAT,
+        END
+    }
+
+    private final Visitor visitor;
+    private final int lengthMax;
+    private final byte[] numbers = new byte[StoredStat.BYTES];
+
+    /** The field that arrives next, and the part of an array that it still has to fill. Null skips the field. */
+    private Field field = Field.SESSION_COUNT;
+
+    private byte @Nullable [] target = numbers;
+    private int targetAt;
+    private int targetEnd = Integer.BYTES;
+
+    /** The number of sessions or ACLs that have not begun. */
+    private int recordsLeft;
+
+    private long aclReference;
+    private final List<Acl> entries = new ArrayList<>();
+    private int entryCount;
+    private int perms;
+    private String scheme = "";
+
+    /** A string of an ACL, with its length in front. */
+    private byte[] string = {};
+
+    private byte[] path = new byte[256];
+    private int pathLength;
+    private byte @Nullable [] content;
+
+    /** Creates a parser that accepts buffers and strings of at most {@code lengthMax} bytes. */
+    public SnapshotParser(Visitor visitor, int lengthMax) {
+        this.visitor = visitor;
+        this.lengthMax = lengthMax;
+    }
+
+    /** Returns whether the body is complete, or the visitor has stopped the parser. */
+    public boolean isEnded() {
+        return field == Field.END;
+    }
+
+    /**
+     * Parses the next bytes.
+     *
+     * @return the number of bytes that belong to the body; fewer than {@code length} only at its end
+     * @throws MalformedRecordException if the bytes are no valid body
+     */
+    public int parse(byte[] bytes, int offset, int length) {
+        int taken = 0;
+        while (field != Field.END) {
+            int missing = targetEnd - targetAt;
+            int part = Math.min(missing, length - taken);
+            if (target != null) {
+                System.arraycopy(bytes, offset + taken, target, targetAt, part);
+            }
+            taken += part;
+            if (part < missing) {
+                targetAt += part;
+                break;
+            }
+            completeField();
+        }
+        return taken;
+    }
+
+    private void completeField() {
+        switch (field) {
+            case SESSION_COUNT -> {
+                recordsLeft = countAt(0);
+                nextSession();
+            }
+            case SESSION -> {
+                visitor.session(longAt(numbers, 0), intAt(numbers, Long.BYTES));
+                nextSession();
+            }
+            case ACL_COUNT -> {
+                recordsLeft = countAt(0);
+                nextAcl();
+            }
+            case ACL_REFERENCE_AND_ENTRY_COUNT -> {
+                aclReference = longAt(numbers, 0);
+                entryCount = intAt(numbers, Long.BYTES) == -1 ? -1 : countAt(Long.BYTES);
+                entries.clear();
+                nextEntry();
+            }
+            case PERMS_AND_SCHEME_LENGTH -> {
+                perms = intAt(numbers, 0);
+                expectString(Field.SCHEME, Integer.BYTES);
+            }
+            case SCHEME -> {
+                scheme = new WireReader(string).readString();
+                expect(Field.ID_LENGTH, Integer.BYTES);
+            }
+            case ID_LENGTH -> expectString(Field.ID, 0);
+            case ID -> {
+                entries.add(new Acl(perms, new AclId(scheme, new WireReader(string).readString())));
+                nextEntry();
+            }
+            case PATH_LENGTH -> expectPath();
+            case PATH -> expect(pathLength == 1 && path[0] == '/' ? Field.END : Field.DATA_LENGTH, Integer.BYTES);
+            case DATA_LENGTH -> expectData();
+            case DATA -> expect(Field.ZNODE_ACL, Long.BYTES);
+            case ZNODE_ACL -> {
+                aclReference = longAt(numbers, 0);
+                expect(Field.STAT, StoredStat.BYTES);
+            }
+            case STAT -> {
+                boolean continues = content == null || visitor.endZnode(content, aclReference, numbers);
+                expect(continues ? Field.PATH_LENGTH : Field.END, Integer.BYTES);
+            }
+            case END -> throw new IllegalStateException("no field follows the end");
+        }
+    }
+
+    private void nextSession() {
+        if (recordsLeft-- > 0) {
+            expect(Field.SESSION, Long.BYTES + Integer.BYTES);
+        } else {
+            expect(Field.ACL_COUNT, Integer.BYTES);
+        }
+    }
+
+    private void nextAcl() {
+        if (recordsLeft-- > 0) {
+            expect(Field.ACL_REFERENCE_AND_ENTRY_COUNT, Long.BYTES + Integer.BYTES);
+        } else {
+            expect(Field.PATH_LENGTH, Integer.BYTES);
+        }
+    }
+
+    private void nextEntry() {
+        if (entries.size() < entryCount) {
+            expect(Field.PERMS_AND_SCHEME_LENGTH, 2 * Integer.BYTES);
+        } else {
+            visitor.acl(aclReference, entryCount < 0 ? null : List.copyOf(entries));
+            nextAcl();
+        }
+    }
+
+    private void expectString(Field next, int lengthOffset) {
+        string = new byte[Integer.BYTES + lengthAt(lengthOffset, 0)];
+        System.arraycopy(numbers, lengthOffset, string, 0, Integer.BYTES);
+        expect(next, string, Integer.BYTES, string.length);
+    }
+
+    private void expectPath() {
+        pathLength = lengthAt(0, 0);
+        if (pathLength > path.length) {
+            path = Arrays.copyOf(path, Math.max(pathLength, 2 * path.length));
+        }
+        expect(Field.PATH, path, 0, pathLength);
+    }
+
+    private void expectData() {
+        int length = lengthAt(0, -1);
+        content = visitor.beginZnode(path, pathLength, length);
+        int bytes = Math.max(0, length);
+        int end = content == null ? bytes : content.length;
+        expect(Field.DATA, content, end - bytes, end);
+    }
+
+    private void expect(Field next, int bytes) {
+        expect(next, numbers, 0, bytes);
+    }
+
+    private void expect(Field next, byte @Nullable [] array, int from, int to) {
+        field = next;
+        target = array;
+        targetAt = from;
+        targetEnd = to;
+    }
+
+    private int lengthAt(int offset, int min) {
+        int length = intAt(numbers, offset);
+        if (length < min || length > lengthMax) {
+            throw new MalformedRecordException("length " + length + " in the field " + field + " of a snapshot");
+        }
+        return length;
+    }
+
+    private int countAt(int offset) {
+        int count = intAt(numbers, offset);
+        if (count < 0) {
+            throw new MalformedRecordException("count " + count + " in the field " + field + " of a snapshot");
+        }
+        return count;
+    }
+
+    /**
+     * Reads an int without an array view. This code runs once, at the start, mostly before the JVM would have compiled
+     * such a view.
+     */
+    static int intAt(byte[] bytes, int offset) {
+        return bytes[offset] << 24
+                | (bytes[offset + 1] & 0xFF) << 16
+                | (bytes[offset + 2] & 0xFF) << 8
+                | bytes[offset + 3] & 0xFF;
+    }
+
+    static long longAt(byte[] bytes, int offset) {
+        return (long) intAt(bytes, offset) << 32 | intAt(bytes, offset + 4) & 0xFFFF_FFFFL;
+    }
+}
