@@ -4,6 +4,7 @@ import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotParser {
     /** Length of the longest string or buffer in a snapshot. All usual frame limits are far smaller. */
     public static final int LENGTH_MAX = 128 << 20;
+
+    /** The reference to the ACL and the stat follow the data of a znode. */
+    private static final int AFTER_DATA_BYTES = Long.BYTES + StoredStat.BYTES;
 
     /** Receives the content of a snapshot in its order. */
     public interface Visitor {
@@ -44,14 +48,14 @@ public final class SnapshotParser {
          * Ends a znode that the parser did not skip, and returns whether the parser continues.
          *
          * @param content the array from {@link #beginZnode}
-         * @param stat begins with an encoded {@link StoredStat}, and is valid only during the call
+         * @param stat has an encoded {@link StoredStat} at the offset, and is valid only during the call
          */
-        default boolean endZnode(byte[] content, long aclReference, byte[] stat) {
+        default boolean endZnode(byte[] content, long aclReference, ByteBuffer stat, int offset) {
             return true;
         }
     }
 
-    /** The fields of a body, in their order. */
+    /** The fields of a body, in their order. Numbers in a row count as one field, because each field costs time. */
     private enum Field {
         SESSION_COUNT,
         SESSION,
@@ -65,19 +69,18 @@ public final class SnapshotParser {
         PATH,
         DATA_LENGTH,
         DATA,
-        ZNODE_ACL,
-        STAT,
+        REFERENCE_STAT_AND_PATH_LENGTH,
         END
     }
 
     private final Visitor visitor;
     private final int lengthMax;
-    private final byte[] numbers = new byte[StoredStat.BYTES];
+    private final ByteBuffer numbers = ByteBuffer.allocate(AFTER_DATA_BYTES + Integer.BYTES);
 
     /** The field that arrives next, and the part of an array that it still has to fill. Null skips the field. */
     private Field field = Field.SESSION_COUNT;
 
-    private byte @Nullable [] target = numbers;
+    private byte @Nullable [] target = numbers.array();
     private int targetAt;
     private int targetEnd = Integer.BYTES;
 
@@ -139,7 +142,7 @@ public final class SnapshotParser {
                 nextSession();
             }
             case SESSION -> {
-                visitor.session(longAt(numbers, 0), intAt(numbers, Long.BYTES));
+                visitor.session(numbers.getLong(0), numbers.getInt(Long.BYTES));
                 nextSession();
             }
             case ACL_COUNT -> {
@@ -147,13 +150,13 @@ public final class SnapshotParser {
                 nextAcl();
             }
             case ACL_REFERENCE_AND_ENTRY_COUNT -> {
-                aclReference = longAt(numbers, 0);
-                entryCount = intAt(numbers, Long.BYTES) == -1 ? -1 : countAt(Long.BYTES);
+                aclReference = numbers.getLong(0);
+                entryCount = numbers.getInt(Long.BYTES) == -1 ? -1 : countAt(Long.BYTES);
                 entries.clear();
                 nextEntry();
             }
             case PERMS_AND_SCHEME_LENGTH -> {
-                perms = intAt(numbers, 0);
+                perms = numbers.getInt(0);
                 expectString(Field.SCHEME, Integer.BYTES);
             }
             case SCHEME -> {
@@ -165,17 +168,16 @@ public final class SnapshotParser {
                 entries.add(new Acl(perms, new AclId(scheme, new WireReader(string).readString())));
                 nextEntry();
             }
-            case PATH_LENGTH -> expectPath();
+            case PATH_LENGTH -> expectPath(0);
             case PATH -> expect(pathLength == 1 && path[0] == '/' ? Field.END : Field.DATA_LENGTH, Integer.BYTES);
             case DATA_LENGTH -> expectData();
-            case DATA -> expect(Field.ZNODE_ACL, Long.BYTES);
-            case ZNODE_ACL -> {
-                aclReference = longAt(numbers, 0);
-                expect(Field.STAT, StoredStat.BYTES);
-            }
-            case STAT -> {
-                boolean continues = content == null || visitor.endZnode(content, aclReference, numbers);
-                expect(continues ? Field.PATH_LENGTH : Field.END, Integer.BYTES);
+            case DATA -> expect(Field.REFERENCE_STAT_AND_PATH_LENGTH, numbers.capacity());
+            case REFERENCE_STAT_AND_PATH_LENGTH -> {
+                if (content == null || visitor.endZnode(content, numbers.getLong(0), numbers, Long.BYTES)) {
+                    expectPath(AFTER_DATA_BYTES);
+                } else {
+                    field = Field.END;
+                }
             }
             case END -> throw new IllegalStateException("no field follows the end");
         }
@@ -208,12 +210,12 @@ public final class SnapshotParser {
 
     private void expectString(Field next, int lengthOffset) {
         string = new byte[Integer.BYTES + lengthAt(lengthOffset, 0)];
-        System.arraycopy(numbers, lengthOffset, string, 0, Integer.BYTES);
+        System.arraycopy(numbers.array(), lengthOffset, string, 0, Integer.BYTES);
         expect(next, string, Integer.BYTES, string.length);
     }
 
-    private void expectPath() {
-        pathLength = lengthAt(0, 0);
+    private void expectPath(int lengthOffset) {
+        pathLength = lengthAt(lengthOffset, 0);
         if (pathLength > path.length) {
             path = Arrays.copyOf(path, Math.max(pathLength, 2 * path.length));
         }
@@ -229,7 +231,7 @@ public final class SnapshotParser {
     }
 
     private void expect(Field next, int bytes) {
-        expect(next, numbers, 0, bytes);
+        expect(next, numbers.array(), 0, bytes);
     }
 
     private void expect(Field next, byte @Nullable [] array, int from, int to) {
@@ -240,7 +242,7 @@ public final class SnapshotParser {
     }
 
     private int lengthAt(int offset, int min) {
-        int length = intAt(numbers, offset);
+        int length = numbers.getInt(offset);
         if (length < min || length > lengthMax) {
             throw new MalformedRecordException("length " + length + " in the field " + field + " of a snapshot");
         }
@@ -248,25 +250,10 @@ public final class SnapshotParser {
     }
 
     private int countAt(int offset) {
-        int count = intAt(numbers, offset);
+        int count = numbers.getInt(offset);
         if (count < 0) {
             throw new MalformedRecordException("count " + count + " in the field " + field + " of a snapshot");
         }
         return count;
-    }
-
-    /**
-     * Reads an int without an array view. This code runs once, at the start, mostly before the JVM would have compiled
-     * such a view.
-     */
-    static int intAt(byte[] bytes, int offset) {
-        return bytes[offset] << 24
-                | (bytes[offset + 1] & 0xFF) << 16
-                | (bytes[offset + 2] & 0xFF) << 8
-                | bytes[offset + 3] & 0xFF;
-    }
-
-    static long longAt(byte[] bytes, int offset) {
-        return (long) intAt(bytes, offset) << 32 | intAt(bytes, offset + 4) & 0xFFFF_FFFFL;
     }
 }

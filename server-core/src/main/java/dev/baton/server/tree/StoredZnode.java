@@ -2,6 +2,7 @@ package dev.baton.server.tree;
 
 import dev.baton.data.Acl;
 import dev.baton.wire.io.WireReader;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -47,8 +48,8 @@ public record StoredZnode(byte @Nullable [] data, List<Acl> acl, StoredStat stat
         }
 
         @Override
-        public boolean endZnode(byte[] content, long aclReference, byte[] stat) {
-            WireReader in = new WireReader(stat);
+        public boolean endZnode(byte[] content, long aclReference, ByteBuffer stat, int offset) {
+            WireReader in = new WireReader(stat.array(), offset, StoredStat.BYTES);
             found = new StoredZnode(
                     hasData ? content : null,
                     acls.getOrDefault(aclReference, TreeLoader.CLOSED),

@@ -1,11 +1,9 @@
 package dev.baton.server.tree;
 
-import static dev.baton.server.tree.SnapshotParser.intAt;
-import static dev.baton.server.tree.SnapshotParser.longAt;
-
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.wire.io.MalformedRecordException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -142,25 +140,25 @@ public final class TreeLoader implements SnapshotParser.Visitor {
     }
 
     @Override
-    public boolean endZnode(byte[] content, long aclReference, byte[] stat) {
+    public boolean endZnode(byte[] content, long aclReference, ByteBuffer stat, int offset) {
         Znode node = new Znode(
                 parent,
                 content,
-                longAt(stat, 0),
-                longAt(stat, StoredStat.CTIME_OFFSET),
-                longAt(stat, StoredStat.OWNER_OFFSET));
-        node.mzxid = longAt(stat, StoredStat.MZXID_OFFSET);
-        node.mtime = longAt(stat, StoredStat.MTIME_OFFSET);
-        node.version = intAt(stat, StoredStat.VERSION_OFFSET);
-        node.cversion = intAt(stat, StoredStat.CVERSION_OFFSET);
-        node.aversion = intAt(stat, StoredStat.AVERSION_OFFSET);
-        node.pzxid = longAt(stat, StoredStat.PZXID_OFFSET);
+                stat.getLong(offset),
+                stat.getLong(offset + StoredStat.CTIME_OFFSET),
+                stat.getLong(offset + StoredStat.OWNER_OFFSET));
+        node.mzxid = stat.getLong(offset + StoredStat.MZXID_OFFSET);
+        node.mtime = stat.getLong(offset + StoredStat.MTIME_OFFSET);
+        node.version = stat.getInt(offset + StoredStat.VERSION_OFFSET);
+        node.cversion = stat.getInt(offset + StoredStat.CVERSION_OFFSET);
+        node.aversion = stat.getInt(offset + StoredStat.AVERSION_OFFSET);
+        node.pzxid = stat.getLong(offset + StoredStat.PZXID_OFFSET);
         node.aclRef = reference(aclReference);
         acls.retain(node.aclRef);
         if (store == null) {
             store = new TreeStore(hashing, sessions, acls, node);
         } else {
-            store.linkStored(node, path, pathLength, stat);
+            store.linkStored(node, path, pathLength, stat.array(), offset);
             previous = node;
             previousLength = pathLength;
         }

@@ -94,10 +94,10 @@ final class TreeStore {
     /**
      * Does the same as {@link #attach}, without quotas, for loading.
      *
-     * @param stat the bytes that contained the znode's numbers
+     * @param stat the bytes that contain the znode's numbers at the offset
      */
-    void linkStored(Znode node, byte[] path, int length, byte[] stat) {
-        link(node, length, digests.ofStored(path, length, node, stat));
+    void linkStored(Znode node, byte[] path, int length, byte[] stat, int offset) {
+        link(node, length, digests.ofStored(path, length, node, stat, offset));
     }
 
     private void link(Znode node, int length, int nodeDigest) {

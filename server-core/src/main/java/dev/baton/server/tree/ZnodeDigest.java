@@ -67,9 +67,9 @@ public final class ZnodeDigest {
      * Returns the digest of a znode that was just read, from the bytes that contained its numbers. Encoding the numbers
      * is most of the work for a digest, and here they are already encoded.
      *
-     * @param stat the {@link StoredStat} in its stored form
+     * @param stat the {@link StoredStat} in its stored form, at the offset
      */
-    int ofStored(byte[] path, int pathLength, Znode node, byte[] stat) {
+    int ofStored(byte[] path, int pathLength, Znode node, byte[] stat, int offset) {
         if (PathBytes.isReserved(path, pathLength)) {
             return 0;
         }
@@ -77,9 +77,9 @@ public final class ZnodeDigest {
         byte[] content = node.content;
         int dataOffset = ZnodeContent.dataOffset(content);
         add(content, dataOffset, content.length - dataOffset);
-        scratch.writeBytes(stat, 0, StoredStat.CTIME_OFFSET);
-        scratch.writeBytes(stat, StoredStat.PZXID_OFFSET, Long.BYTES);
-        scratch.writeBytes(stat, StoredStat.CTIME_OFFSET, StoredStat.PZXID_OFFSET - StoredStat.CTIME_OFFSET);
+        scratch.writeBytes(stat, offset, StoredStat.CTIME_OFFSET);
+        scratch.writeBytes(stat, offset + StoredStat.PZXID_OFFSET, Long.BYTES);
+        scratch.writeBytes(stat, offset + StoredStat.CTIME_OFFSET, StoredStat.PZXID_OFFSET - StoredStat.CTIME_OFFSET);
         return (int) end();
     }
 

@@ -28,6 +28,7 @@ class StoredZnodeTest {
         out.writeBuffer(null);
         out.writeLong(reference);
         out.writeBytes(new byte[StoredStat.BYTES], 0, StoredStat.BYTES);
+        out.writeString("/");
         StoredZnode.Finder finder = new StoredZnode.Finder("/");
         Bodies.parse(out.toByteArray(), 0, finder);
         StoredZnode root = finder.found();
