@@ -5,7 +5,7 @@ import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.client.ClientAcceptor;
 import dev.baton.server.net.peer.PeerTransport;
-import dev.baton.server.statemachine.EnsembleConfigChange;
+import dev.baton.server.zab.EnsembleConfigChange;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

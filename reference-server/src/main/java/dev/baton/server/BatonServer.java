@@ -3,6 +3,7 @@ package dev.baton.server;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.server.auth.AuthPolicy;
 import dev.baton.server.driver.AuditLog;
+import dev.baton.server.driver.Halt;
 import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.driver.StorageCompletions;
 import dev.baton.server.file.FileStorage;
@@ -19,9 +20,7 @@ import dev.baton.server.net.peer.PeerSecurity;
 import dev.baton.server.net.peer.PeerSettings;
 import dev.baton.server.net.peer.PeerTransport;
 import dev.baton.server.session.SessionPasswords;
-import dev.baton.server.statemachine.Halt;
-import dev.baton.server.statemachine.ServerInput;
-import dev.baton.server.statemachine.ServerStateMachine;
+import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.statemachine.ServerView.Mode;
 import dev.baton.server.storage.RecoveredState;
@@ -170,7 +169,7 @@ public final class BatonServer implements AutoCloseable {
         ClientSecurity.Tls tls = security.tls();
         SessionPasswords passwords = OptionMapper.passwords(options);
         AuthPolicy auth = ClientAuth.policy(options, security.providers().keySet());
-        ServerStateMachine server = new ServerStateMachine(OptionMapper.node(options, passwords, auth), recovered);
+        Server server = new Server(OptionMapper.node(options, passwords, auth), recovered);
         AtomicReference<ClientAcceptor> served = new AtomicReference<>();
         ServerDriver driver = new ServerDriver(
                 eventLoop.executor(),
@@ -393,7 +392,7 @@ public final class BatonServer implements AutoCloseable {
             boolean known = driver.view().sessions().stream()
                     .anyMatch(b -> b.sessionIds().contains(sessionId));
             if (known) {
-                driver.input(new ServerInput.ExpireSession(sessionId));
+                driver.input(machine -> machine.expire(sessionId));
             }
             return known;
         });

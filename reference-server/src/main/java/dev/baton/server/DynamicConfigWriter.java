@@ -4,7 +4,7 @@ import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.ConfigFiles;
 import dev.baton.server.quorum.Membership;
-import dev.baton.server.statemachine.EnsembleConfigChange;
+import dev.baton.server.zab.EnsembleConfigChange;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -16,8 +16,8 @@ import dev.baton.server.net.admin.StoredData;
 import dev.baton.server.net.client.ClientAcceptor;
 import dev.baton.server.net.http.AdminHttpServer;
 import dev.baton.server.net.tls.TlsMaterial;
+import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.StartTimes;
@@ -255,7 +255,7 @@ final class LocalServerInfo implements ServerInfo {
     }
 
     @Override
-    public void submit(ServerInput input) {
+    public void submit(Consumer<Server> input) {
         driver.input(input);
     }
 

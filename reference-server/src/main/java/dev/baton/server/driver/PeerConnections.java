@@ -1,8 +1,8 @@
 package dev.baton.server.driver;
 
-import dev.baton.server.statemachine.EnsembleConfigChange;
-import dev.baton.server.statemachine.PeerCommand;
 import dev.baton.server.storage.SnapshotReceiver;
+import dev.baton.server.zab.EnsembleConfigChange;
+import dev.baton.server.zab.PeerCommand;
 
 /** The connections to the other members of the ensemble. All methods are called on the event loop. */
 public interface PeerConnections {

@@ -2,16 +2,14 @@ package dev.baton.server.driver;
 
 import dev.baton.server.statemachine.ClientChannel;
 import dev.baton.server.statemachine.ClientClose;
-import dev.baton.server.statemachine.EnsembleConfigChange;
-import dev.baton.server.statemachine.Halt;
-import dev.baton.server.statemachine.PeerCommand;
+import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.statemachine.ServerOutbox;
-import dev.baton.server.statemachine.ServerStateMachine;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.Storage;
+import dev.baton.server.zab.EnsembleConfigChange;
+import dev.baton.server.zab.PeerCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
@@ -24,23 +22,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the turns of the state machine on an event loop. All methods belong to that thread.
+ * Runs the turns of a {@link Server} on an event loop, and carries out their work. All methods belong to that thread.
  *
- * <p>The first input after a turn begins the next turn. The driver then reads the clock and queues the end of the turn
+ * <p>The first event after a turn begins the next turn. The driver then reads the clock and queues the end of the turn
  * as a task of the event loop. The event loop first passes on the requests of all readable sockets, so one turn
  * processes all of them.
  *
  * <p>At its end, a turn handles a deadline that has passed and does a slice of background work. Then it submits all
  * operations to the storage together and flushes each channel once.
+ *
+ * <p>An exception of the server is a defect. The driver then stops, and publishes nothing more.
  */
 public final class ServerDriver {
     private static final Logger LOG = LoggerFactory.getLogger(ServerDriver.class);
 
     /**
-     * Number of inputs after which a turn publishes its outputs, even if more inputs wait. So the disk has work
+     * Number of events after which a turn publishes its outputs, even if more events wait. So the disk has work
      * meanwhile.
      */
-    private static final int TURN_INPUTS_MAX = 512;
+    private static final int TURN_EVENTS_MAX = 512;
 
     /** The snapshot pauses while more than this number of bytes waits for the disk. */
     private static final long SNAPSHOT_BYTES_PENDING_MAX = 16L << 20;
@@ -49,7 +49,7 @@ public final class ServerDriver {
     private static final long NOT_ARMED = Long.MAX_VALUE;
 
     private final ScheduledExecutorService executor;
-    private final ServerStateMachine server;
+    private final Server server;
     private final Storage storage;
     private final StorageCompletions completions;
     private final LongSupplier snapshotBytesPending;
@@ -64,7 +64,7 @@ public final class ServerDriver {
     private boolean turnOpen;
     private boolean publishing;
     private boolean stopped;
-    private int turnInputs;
+    private int turnEvents;
     private long turnNanos;
     private long armedNanos = NOT_ARMED;
     private @Nullable ScheduledFuture<?> timer;
@@ -78,37 +78,27 @@ public final class ServerDriver {
      */
     public ServerDriver(
             ScheduledExecutorService executor,
-            ServerStateMachine server,
+            Server server,
             Storage storage,
             StorageCompletions completions,
             LongSupplier snapshotBytesPending,
             Consumer<Halt> onHalt) {
-        this(
-                executor,
-                server,
-                storage,
-                completions,
-                snapshotBytesPending,
-                onHalt,
-                ServerClock.SYSTEM,
-                new ServerOutbox());
+        this(executor, server, storage, completions, snapshotBytesPending, onHalt, ServerClock.SYSTEM);
     }
 
     /**
      * Creates a driver for a simulation.
      *
      * @param clock the clock of {@code executor}
-     * @param out has the outputs of a turn while the driver publishes them
      */
     public ServerDriver(
             ScheduledExecutorService executor,
-            ServerStateMachine server,
+            Server server,
             Storage storage,
             StorageCompletions completions,
             LongSupplier snapshotBytesPending,
             Consumer<Halt> onHalt,
-            ServerClock clock,
-            ServerOutbox out) {
+            ServerClock clock) {
         this.executor = executor;
         this.server = server;
         this.storage = storage;
@@ -116,7 +106,7 @@ public final class ServerDriver {
         this.snapshotBytesPending = snapshotBytesPending;
         this.onHalt = onHalt;
         this.clock = clock;
-        this.out = out;
+        this.out = server.out();
         this.stalls = new StorageStallDetector(
                 check -> executor.schedule(check, StorageStallDetector.PATIENCE_MILLIS, TimeUnit.MILLISECONDS),
                 completions::persistedToken,
@@ -153,11 +143,11 @@ public final class ServerDriver {
     /** Begins to receive completions and to observe the deadlines of the state machine. */
     public void start() {
         completions.attach(this);
-        openTurn();
+        wake();
     }
 
     /**
-     * Accepts no further input and publishes no further output. The storage still executes the operations that it has
+     * Accepts no further event and publishes no further output. The storage still executes the operations that it has
      * received.
      */
     public void stop() {
@@ -167,21 +157,23 @@ public final class ServerDriver {
         }
     }
 
-    /** Passes an input to the state machine. */
-    public void input(ServerInput input) {
+    /** Passes an event to the server, as a call of one of its methods. Begins a turn unless one is open. */
+    public void input(Consumer<? super Server> event) {
         if (stopped) {
             return;
         }
         if (publishing) {
             // A socket can report that it is writable again while the driver still publishes the outputs.
-            executor.execute(() -> input(input));
+            executor.execute(() -> input(event));
             return;
         }
         try {
-            wake();
-            server.step(input, out);
-            if (++turnInputs >= TURN_INPUTS_MAX) {
-                turnInputs = 0;
+            if (!turnOpen) {
+                openTurn();
+            }
+            event.accept(server);
+            if (++turnEvents >= TURN_EVENTS_MAX || out.haltReason() != null) {
+                turnEvents = 0;
                 publish();
             }
         } catch (RuntimeException | Error e) {
@@ -189,11 +181,9 @@ public final class ServerDriver {
         }
     }
 
-    /** Begins a turn unless one is open. */
+    /** Begins a turn without an event. */
     void wake() {
-        if (!turnOpen && !stopped) {
-            openTurn();
-        }
+        input(unused -> {});
     }
 
     /** Returns the time of the monotonic clock. */
@@ -201,17 +191,17 @@ public final class ServerDriver {
         return clock.nanoTime();
     }
 
-    /** Returns the view for operators. It includes the effects of the last input. */
+    /** Returns the view for operators. It includes the effects of the last event. */
     public ServerView view() {
         return server.view();
     }
 
     private void openTurn() {
         turnOpen = true;
-        turnInputs = 0;
+        turnEvents = 0;
         turnNanos = clock.nanoTime();
         server.beginTurn(turnNanos, clock.currentTimeMillis());
-        completions.tell(server, out);
+        completions.passTo(server);
         executor.execute(endTurn);
     }
 
@@ -238,12 +228,12 @@ public final class ServerDriver {
     }
 
     private void finishTurn() {
-        completions.tell(server, out);
+        completions.passTo(server);
         if (server.nextDeadlineNanos() - turnNanos <= 0) {
-            server.step(ServerInput.Deadline.INSTANCE, out);
+            server.deadline();
         }
         boolean diskAccepts = snapshotBytesPending.getAsLong() <= SNAPSHOT_BYTES_PENDING_MAX;
-        boolean more = !backgroundArmed && server.backgroundSlice(diskAccepts, out);
+        boolean more = !backgroundArmed && server.backgroundSlice(diskAccepts);
         publish();
         if (stopped) {
             return;
@@ -295,13 +285,13 @@ public final class ServerDriver {
         publishPeers();
         publishChannels();
         out.events().forEach(this::report);
-        Halt halt = out.halt();
+        String haltReason = out.haltReason();
         out.clear();
         publishing = false;
-        if (halt != null) {
+        if (haltReason != null) {
             stop();
-            LOG.error("server stops reason={}", halt.reason(), halt.cause());
-            onHalt.accept(halt);
+            LOG.error("server stops reason={}", haltReason);
+            onHalt.accept(new Halt(haltReason, null));
         }
     }
 

@@ -1,9 +1,7 @@
 package dev.baton.server.driver;
 
+import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerInput;
-import dev.baton.server.statemachine.ServerOutbox;
-import dev.baton.server.statemachine.ServerStateMachine;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.StorageException;
 import dev.baton.server.storage.StorageListener;
@@ -25,13 +23,16 @@ import org.slf4j.LoggerFactory;
 public final class StorageCompletions implements StorageListener {
     private static final Logger LOG = LoggerFactory.getLogger(StorageCompletions.class);
 
+    /** A tree that the operation with this token has built. */
+    private record RebuiltTree(long token, DataTree tree) {}
+
     private final Executor executor;
     private final Consumer<Throwable> onError;
     private final Runnable take = this::take;
     private final AtomicBoolean queued = new AtomicBoolean();
-    private final Queue<ServerInput.TreeRebuilt> rebuilt = new ConcurrentLinkedQueue<>();
+    private final Queue<RebuiltTree> rebuilt = new ConcurrentLinkedQueue<>();
     private volatile long persistedToken;
-    private long persistedTold;
+    private long passedToken;
     private @Nullable ServerDriver driver;
 
     /**
@@ -52,13 +53,18 @@ public final class StorageCompletions implements StorageListener {
     }
 
     /** Passes new completions to the state machine. The event loop calls this method within a turn. */
-    void tell(ServerStateMachine server, ServerOutbox out) {
+    void passTo(Server server) {
         long token = persistedToken;
-        if (token != persistedTold) {
-            persistedTold = token;
-            tellRebuilt(server, out, token);
-            server.step(new ServerInput.Persisted(token), out);
+        if (token == passedToken) {
+            return;
         }
+        passedToken = token;
+        // The server needs a new tree before its token.
+        for (RebuiltTree next = rebuilt.peek(); next != null && next.token() <= token; next = rebuilt.peek()) {
+            rebuilt.remove();
+            server.treeRebuilt(next.token(), next.tree());
+        }
+        server.persisted(token);
     }
 
     @Override
@@ -71,24 +77,14 @@ public final class StorageCompletions implements StorageListener {
 
     private void take() {
         queued.set(false);
-        if (driver != null && persistedToken != persistedTold) {
+        if (driver != null && persistedToken != passedToken) {
             driver.wake();
-        }
-    }
-
-    /** Passes rebuilt trees up to a token to the state machine, which needs them before the token. */
-    private void tellRebuilt(ServerStateMachine server, ServerOutbox out, long token) {
-        for (ServerInput.TreeRebuilt next = rebuilt.peek();
-                next != null && next.token() <= token;
-                next = rebuilt.peek()) {
-            rebuilt.remove();
-            server.step(next, out);
         }
     }
 
     @Override
     public void treeRebuilt(long token, DataTree tree) {
-        rebuilt.add(new ServerInput.TreeRebuilt(token, tree));
+        rebuilt.add(new RebuiltTree(token, tree));
     }
 
     @Override
@@ -102,12 +98,12 @@ public final class StorageCompletions implements StorageListener {
 
     @Override
     public void purged(long zxid) {
-        later(() -> input(new ServerInput.LogPurged(zxid)));
+        input(server -> server.purged(zxid));
     }
 
     @Override
     public void snapshotDone(long zxid, boolean ok) {
-        later(() -> input(new ServerInput.SnapshotDone(zxid, ok)));
+        input(server -> server.snapshotDone(zxid, ok));
     }
 
     @Override
@@ -145,17 +141,19 @@ public final class StorageCompletions implements StorageListener {
         }
         if (cause instanceof StorageException) {
             // The message explains the fault of the disk, and the server logs it as the reason of its end.
-            later(() -> input(new ServerInput.StorageFailed(String.valueOf(cause.getMessage()))));
+            input(server -> server.storageFailed(String.valueOf(cause.getMessage())));
             return;
         }
         LOG.error("storage failed", cause);
-        later(() -> input(new ServerInput.StorageFailed(String.valueOf(cause))));
+        input(server -> server.storageFailed(String.valueOf(cause)));
     }
 
-    private void input(ServerInput input) {
-        if (driver != null) {
-            driver.input(input);
-        }
+    private void input(Consumer<Server> event) {
+        later(() -> {
+            if (driver != null) {
+                driver.input(event);
+            }
+        });
     }
 
     private void later(Runnable work) {

@@ -1,6 +1,6 @@
 package dev.baton.server.driver;
 
-import dev.baton.server.storage.StorageOp;
+import dev.baton.server.zab.StorageOp;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;

@@ -2,8 +2,8 @@ package dev.baton.server.file;
 
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.StorageListener;
-import dev.baton.server.storage.StorageOp;
 import dev.baton.server.tree.DataTree;
+import dev.baton.server.zab.StorageOp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

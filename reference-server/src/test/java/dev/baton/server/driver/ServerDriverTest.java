@@ -6,19 +6,17 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.data.Acl;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.CloseReason;
-import dev.baton.server.statemachine.Halt;
 import dev.baton.server.statemachine.RemoteClient;
+import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerConfig;
-import dev.baton.server.statemachine.ServerInput;
-import dev.baton.server.statemachine.ServerStateMachine;
 import dev.baton.server.statemachine.SnapshotPolicy;
 import dev.baton.server.storage.LogCursor;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.Storage;
 import dev.baton.server.storage.StorageListener;
-import dev.baton.server.storage.StorageOp;
 import dev.baton.server.tree.DataTree;
+import dev.baton.server.zab.StorageOp;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Exists;
 import dev.baton.wire.op.OpRequest;
@@ -48,7 +46,7 @@ class ServerDriverTest {
     private final MemoryStorage storage = new MemoryStorage(completions);
     private final List<Halt> halts = new CopyOnWriteArrayList<>();
     private int xid;
-    private final ServerStateMachine server = new ServerStateMachine(
+    private final Server server = new Server(
             ServerConfig.standalone(SessionPasswords.apacheCompatible())
                     .withSnapshots(new SnapshotPolicy(SNAPSHOT_EVERY, 0, 3, 0, OLD_STATE_BYTES_MAX)),
             new RecoveredState(new DataTree(), 0, 0, 0, 0, 0));
@@ -145,7 +143,7 @@ class ServerDriverTest {
 
         @Override
         protected void end(boolean afterFlush, CloseReason reason) {
-            driver.input(new ServerInput.ClientClosed(this));
+            driver.input(s -> s.closed(this));
         }
     }
 
@@ -167,8 +165,8 @@ class ServerDriverTest {
     }
 
     private void connect(TestLane lane) {
-        driver.input(new ServerInput.ClientOpened(lane));
-        driver.input(new ServerInput.ClientConnect(lane, new ConnectRequest(0, 0, 10_000, 0, new byte[16], false)));
+        driver.input(s -> s.opened(lane));
+        driver.input(s -> s.connect(lane, new ConnectRequest(0, 0, 10_000, 0, new byte[16], false)));
     }
 
     @Test
@@ -183,8 +181,8 @@ class ServerDriverTest {
 
         TestLane lane = lanes.get(0);
         executor.execute(() -> {
-            for (int xid = 1; xid <= 20; xid++) {
-                driver.input(new ServerInput.ClientRequest(lane, xid, new Exists.Request("/none", false)));
+            for (int i = 0; i < 20; i++) {
+                driver.input(s -> s.request(lane, ++xid, new Exists.Request("/none", false)));
             }
         });
         await().atMost(LONG).until(() -> lane.flushes.size() == 2);
@@ -196,10 +194,9 @@ class ServerDriverTest {
         TestLane lane = open(1);
         lane.onFlush = () -> {
             lane.onFlush = () -> {};
-            driver.input(new ServerInput.ClientRequest(lane, 2, new Exists.Request("/none", false)));
+            driver.input(s -> s.request(lane, 2, new Exists.Request("/none", false)));
         };
-        executor.execute(
-                () -> driver.input(new ServerInput.ClientRequest(lane, 1, new Exists.Request("/none", false))));
+        executor.execute(() -> driver.input(s -> s.request(lane, 1, new Exists.Request("/none", false))));
 
         await().atMost(LONG).until(() -> lane.flushes.size() == 3);
         assertThat(lane.flushes).endsWith(20, 20);
@@ -216,7 +213,7 @@ class ServerDriverTest {
         write(lane, 1, new SetData.Request("/large", new byte[1], -1));
         executor.submit(() -> {
                     completions.persisted(begins);
-                    driver.input(new ServerInput.ClientDrained(lane));
+                    driver.input(s -> s.drained(lane));
                     completions.persisted(storage.last);
                 })
                 .get(60, TimeUnit.SECONDS);
@@ -237,7 +234,7 @@ class ServerDriverTest {
     private void write(TestLane lane, int count, OpRequest request) throws Exception {
         executor.submit(() -> {
                     for (int i = 0; i < count; i++) {
-                        driver.input(new ServerInput.ClientRequest(lane, ++xid, request));
+                        driver.input(s -> s.request(lane, ++xid, request));
                     }
                 })
                 .get(60, TimeUnit.SECONDS);
@@ -251,11 +248,10 @@ class ServerDriverTest {
         lane.onFlush = () -> {
             throw new IllegalStateException("defect of the test");
         };
-        executor.execute(
-                () -> driver.input(new ServerInput.ClientRequest(lane, 1, new Exists.Request("/none", false))));
+        executor.execute(() -> driver.input(s -> s.request(lane, 1, new Exists.Request("/none", false))));
 
         await().atMost(LONG).until(() -> !halts.isEmpty());
-        executor.submit(() -> driver.input(new ServerInput.ClientRequest(lane, 2, new Exists.Request("/none", false))))
+        executor.submit(() -> driver.input(s -> s.request(lane, 2, new Exists.Request("/none", false))))
                 .get(60, TimeUnit.SECONDS);
         assertThat(halts)
                 .singleElement()
@@ -283,8 +279,8 @@ class ServerDriverTest {
     void aSessionWhoseClientIsSilentExpiresByTheLoopsOwnTimer() {
         TestLane lane = new TestLane(1);
         executor.execute(() -> {
-            driver.input(new ServerInput.ClientOpened(lane));
-            driver.input(new ServerInput.ClientConnect(lane, new ConnectRequest(0, 0, 1, 0, new byte[16], false)));
+            driver.input(s -> s.opened(lane));
+            driver.input(s -> s.connect(lane, new ConnectRequest(0, 0, 1, 0, new byte[16], false)));
         });
         await().atMost(LONG).until(() -> storage.handOvers.size() == 2);
         assertThat(halts).isEmpty();

@@ -2,7 +2,7 @@ package dev.baton.server.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.server.storage.StorageOp;
+import dev.baton.server.zab.StorageOp;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

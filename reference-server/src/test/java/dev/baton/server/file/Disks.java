@@ -1,9 +1,9 @@
 package dev.baton.server.file;
 
 import dev.baton.server.storage.RecoveredState;
-import dev.baton.server.storage.StorageOp;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeSnapshotter;
+import dev.baton.server.zab.StorageOp;
 import dev.baton.wire.io.WireWriter;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
-import dev.baton.server.storage.StorageOp;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeListener;
 import dev.baton.server.tree.TreeSnapshotter;
 import dev.baton.server.txn.TxnEntry;
+import dev.baton.server.zab.StorageOp;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;

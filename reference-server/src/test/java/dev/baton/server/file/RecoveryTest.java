@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
-import dev.baton.server.storage.StorageOp;
+import dev.baton.server.zab.StorageOp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.baton.server.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.server.storage.StorageOp;
+import dev.baton.server.zab.StorageOp;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.EnsembleRecord;
 import java.io.IOException;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.data.Acl;
 import dev.baton.server.storage.StorageException;
-import dev.baton.server.storage.StorageOp;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeListener;
 import dev.baton.server.tree.Znode;
@@ -19,6 +18,7 @@ import dev.baton.server.txn.TxnDigest;
 import dev.baton.server.txn.TxnEntry;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
+import dev.baton.server.zab.StorageOp;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.wire.io.WireWriter;
 import java.io.ByteArrayOutputStream;

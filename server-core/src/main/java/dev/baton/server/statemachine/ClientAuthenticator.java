@@ -22,38 +22,28 @@ final class ClientAuthenticator {
 
     private final AuthPolicy policy;
     private final Authenticator authenticator;
-    private final TurnContext turn;
-    private final ClientConnections connections;
+    private final ServerContext context;
     private final ReplyWriter replies;
-    private final ServerCounters counters;
 
-    ClientAuthenticator(
-            AuthPolicy policy,
-            Authenticator authenticator,
-            TurnContext turn,
-            ClientConnections connections,
-            ReplyWriter replies,
-            ServerCounters counters) {
-        this.policy = policy;
+    ClientAuthenticator(ServerContext context, Authenticator authenticator, ReplyWriter replies) {
+        this.context = context;
         this.authenticator = authenticator;
-        this.turn = turn;
-        this.connections = connections;
         this.replies = replies;
-        this.counters = counters;
+        this.policy = context.config.auth();
     }
 
     /** Handles an auth packet that no provider has checked. */
     void auth(ClientConnection connection, int xid, Auth.Request auth) {
         if (authenticator.isForeignEnsemble(auth.scheme(), auth.auth())) {
-            counters.ensembleRefusedCount++;
+            context.counters.ensembleRefusedCount++;
             failed(connection, auth.scheme(), null);
-            connections.end(connection, false, CloseReason.FOREIGN_ENSEMBLE);
+            context.connections.end(connection, false, CloseReason.FOREIGN_ENSEMBLE);
             return;
         }
         if (authenticator.namesEnsemble(auth.scheme(), auth.auth())) {
-            counters.ensembleNamedCount++;
+            context.counters.ensembleNamedCount++;
         } else if (authenticator.isEnsembleScheme(auth.scheme())) {
-            counters.ensembleUncheckedCount++;
+            context.counters.ensembleUncheckedCount++;
         }
         Identities more = authenticator.authenticate(connection.identities, auth.scheme(), auth.auth());
         answerAuth(connection, xid, auth.scheme(), more);
@@ -74,7 +64,7 @@ final class ClientAuthenticator {
             refuse(connection, xid, ErrorCode.AUTH_FAILED, OpCode.AUTH, CloseReason.AUTH_FAILED);
         } else {
             connection.identities = more;
-            replies.header(connection, xid, 0, 0, OpCode.AUTH, turn.nowNanos());
+            replies.header(connection, xid, 0, 0, OpCode.AUTH, context.nowNanos);
         }
     }
 
@@ -91,12 +81,12 @@ final class ClientAuthenticator {
         failed(connection, SASL, step.user());
         if (policy.isSaslRequired()) {
             replies.sasl(connection, xid, ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH, null);
-            connections.end(connection, true, CloseReason.AUTH_REQUIRED);
+            context.connections.end(connection, true, CloseReason.AUTH_REQUIRED);
         } else if (policy.sasl().failureAllowed()) {
             replies.sasl(connection, xid, ErrorCode.OK, null);
         } else {
             replies.sasl(connection, xid, ErrorCode.AUTH_FAILED, null);
-            connections.end(connection, true, CloseReason.AUTH_FAILED);
+            context.connections.end(connection, true, CloseReason.AUTH_FAILED);
         }
     }
 
@@ -120,14 +110,14 @@ final class ClientAuthenticator {
 
     private void refuse(
             ClientConnection connection, int xid, ErrorCode error, @Nullable OpCode op, CloseReason reason) {
-        replies.header(connection, xid, 0, error.code(), op, turn.nowNanos());
-        connections.end(connection, true, reason);
+        replies.header(connection, xid, 0, error.code(), op, context.nowNanos);
+        context.connections.end(connection, true, reason);
     }
 
     private void failed(ClientConnection connection, String scheme, @Nullable String user) {
-        counters.authFailedCount++;
+        context.counters.authFailedCount++;
         long sessionId = connection.sessionId();
         String claimed = user == null ? "" : user;
-        turn.out().report(events -> events.authenticationFailed(sessionId, connection.channel, scheme, claimed));
+        context.out.report(events -> events.authenticationFailed(sessionId, connection.channel, scheme, claimed));
     }
 }

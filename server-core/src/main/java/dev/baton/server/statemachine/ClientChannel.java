@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The server's view of a client's connection: the remote client, and the bytes that the server sends to it. The network
  * layer makes it and may use a subclass that has the network channel. The server's thread owns it from
- * {@link ServerInput.ClientOpened} to {@link ServerInput.ClientClosed}.
+ * {@link Server#opened} to {@link Server#closed}.
  */
 public class ClientChannel {
     private final long id;
@@ -45,7 +45,7 @@ public class ClientChannel {
     /**
      * Returns the number of bytes that the client has not taken. They are in {@link #out()} and, in a subclass with a
      * network channel, in that channel. If the server has paused a connection and this number falls below
-     * {@link ServerLimits#outboundBytesLow()}, the network layer sends {@link ServerInput.ClientDrained}.
+     * {@link ServerLimits#outboundBytesLow()}, the network layer calls {@link Server#drained}.
      */
     public long outboundBytes() {
         return out.size();

@@ -10,14 +10,14 @@ import java.util.Map;
 
 /** All connections. This class pauses and ends them. */
 final class ClientConnections {
-    private final TurnContext turn;
+    private final ServerOutbox out;
     private final Map<Long, ClientConnection> byNumber = new LinkedHashMap<>();
     private final Map<Long, ClientConnection> readingPaused = new LinkedHashMap<>();
     private final List<ClientConnection> ended = new ArrayList<>();
     private int inFlightCount;
 
-    ClientConnections(TurnContext turn) {
-        this.turn = turn;
+    ClientConnections(ServerOutbox out) {
+        this.out = out;
     }
 
     void add(ClientConnection connection) {
@@ -53,7 +53,7 @@ final class ClientConnections {
 
     void pause(ClientConnection connection, int reason) {
         if (connection.pauseReasons == 0) {
-            turn.out().pause(connection.channel);
+            out.pause(connection.channel);
         }
         connection.pauseReasons |= reason;
         if (connection.readingPaused()) {
@@ -71,7 +71,7 @@ final class ClientConnections {
             readingPaused.remove(connection.number);
         }
         if (connection.pauseReasons == 0) {
-            turn.out().resume(connection.channel);
+            out.resume(connection.channel);
         }
         return true;
     }
@@ -82,7 +82,7 @@ final class ClientConnections {
      */
     void end(ClientConnection connection, boolean afterFlush, CloseReason reason) {
         if (!connection.ended()) {
-            turn.out().close(connection.channel, afterFlush, reason);
+            out.close(connection.channel, afterFlush, reason);
             markEnded(connection);
         }
     }
@@ -94,7 +94,7 @@ final class ClientConnections {
         }
     }
 
-    /** Removes the connections that have ended. The server calls this method at the end of each step. */
+    /** Removes the connections that have ended. The server calls this method at the end of each event. */
     void sweep() {
         if (ended.isEmpty()) {
             return;

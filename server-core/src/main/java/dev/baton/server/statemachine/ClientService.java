@@ -2,16 +2,10 @@ package dev.baton.server.statemachine;
 
 import dev.baton.server.auth.AccessControl;
 import dev.baton.server.auth.Authenticator;
-import dev.baton.server.auth.CheckedProof;
 import dev.baton.server.op.Handlers;
-import dev.baton.server.prepare.EnsembleView;
 import dev.baton.server.prepare.PrepareOptions;
 import dev.baton.server.prepare.PreparedTxn;
 import dev.baton.server.prepare.TxnPreparer;
-import dev.baton.server.quorum.Membership;
-import dev.baton.server.session.ClosedSessions;
-import dev.baton.server.session.Session;
-import dev.baton.server.session.SessionTracker;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.ApplyResult;
 import dev.baton.server.tree.DataTree;
@@ -22,54 +16,44 @@ import dev.baton.server.txn.TxnType;
 import dev.baton.server.verify.Verify;
 import dev.baton.server.watch.WatchManager;
 import dev.baton.server.zab.PeerMessage;
-import dev.baton.server.zab.SessionTouch;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.wire.io.WireReader;
-import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.session.ConnectRequest;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a server that serves clients: sessions, requests, and the tree with its transactions. One method applies
- * all transactions, whether this server or another leader made them. The client's own server sends the reply.
+ * Creates the parts of a server that serve clients, and applies transactions. One method applies all of them, whether
+ * this server or another leader made them. The client's own server sends the reply.
  */
 final class ClientService {
     private static final String KEY_PATH = "/key";
 
-    private final TurnContext turn;
-    private final ServerCounters counters;
-    private final Consensus consensus;
+    final AccessControl access;
+    final Authenticator authenticator;
+    final WatchManager watches;
+    final Proposer proposer;
+    final RequestPipeline requests;
+    final WriteStages stages;
+    final SessionManager sessionManager;
+    final SessionExpirer expirer;
+    final SnapshotScheduler snapshots;
+    final ConfigZnode configZnode;
+    private final ServerContext context;
     private final DataTree tree;
-    private final Authenticator authenticator;
-    private final WatchManager watches;
+    private final ServerCounters counters;
     private final TxnPreparer preparer;
-    private final SessionTracker<ClientConnection> sessions;
-    private final ClientConnections connections;
     private final ReplyWriter replies;
-    private final Proposer proposer;
-    private final RequestPipeline requests;
-    private final WriteStages stages;
-    private final SessionManager sessionManager;
-    private final SessionExpirer expirer;
     private final Reaper reaper;
-    private final SnapshotScheduler snapshots;
-    private final LiveServerView view;
-    private final ConfigZnode configZnode;
     private final WireReader reader = new WireReader(new byte[0]);
-    private @Nullable String haltReason;
 
-    ClientService(ServerConfig config, RecoveredState state, TurnContext turn, Consensus consensus) {
-        ServerLimits limits = config.limits();
-        this.turn = turn;
-        this.consensus = consensus;
-        counters = new ServerCounters();
-        tree = state.tree();
-        AccessControl access = new AccessControl(config.auth());
-        authenticator = new Authenticator(config.auth(), limits.identitiesMax(), this::key);
+    ClientService(ServerContext context, RecoveredState state, MemberMonitor monitor) {
+        this.context = context;
+        tree = context.tree;
+        counters = context.counters;
+        access = new AccessControl(context.config.auth());
+        authenticator = new Authenticator(context.config.auth(), context.limits.identitiesMax(), this::key);
         watches = new WatchManager(tree, access, counters::fired);
-        ServerConfig.Features features = config.features();
+        ServerConfig.Features features = context.config.features();
         preparer = new TxnPreparer(
                 tree,
                 access,
@@ -78,51 +62,21 @@ final class ClientService {
                         features.enforceQuota(),
                         features.reconfig(),
                         features.votersMin(),
-                        limits.multiOpsMax()),
-                (quotaPath, hard) -> turn.out().report(events -> events.quotaExceeded(quotaPath, hard)),
-                consensus.ensemble(),
-                (context, cause) -> turn.out().report(events -> events.requestFailed(context.sessionId(), cause)));
-        sessions = new SessionTracker<>(config.sessions().tickMillis());
-        connections = new ClientConnections(turn);
-        Handlers handlers = new Handlers(tree, access, watches);
-        replies = new ReplyWriter(limits, turn, tree, handlers, connections, counters);
-        LocalSessions locals = new LocalSessions(config.sessions(), turn, tree, connections, sessions);
-        ClosedSessions ended = new ClosedSessions(ClosedSessions.COUNT_MAX);
-        proposer = new Proposer(config, turn, connections, consensus, preparer, sessions, ended, locals, counters);
-        stages = new WriteStages(turn, consensus);
+                        context.limits.multiOpsMax()),
+                (quotaPath, hard) -> context.out.report(events -> events.quotaExceeded(quotaPath, hard)),
+                context.zab.isStandalone() ? null : context,
+                (txn, cause) -> context.out.report(events -> events.requestFailed(txn.sessionId(), cause)));
+        replies = new ReplyWriter(context, new Handlers(tree, access, watches));
+        LocalSessions locals = new LocalSessions(context);
+        proposer = new Proposer(context, preparer, locals);
+        stages = new WriteStages(context, monitor);
         requests = new RequestPipeline(
-                limits,
-                turn,
-                tree,
-                connections,
-                replies,
-                consensus,
-                proposer,
-                locals,
-                stages,
-                sessions,
-                new ClientAuthenticator(config.auth(), authenticator, turn, connections, replies, counters),
-                counters);
-        sessionManager = new SessionManager(
-                config, turn, tree, consensus, connections, replies, proposer, sessions, ended, counters);
-        expirer = new SessionExpirer(
-                config.sessions(), turn, consensus, connections, proposer, preparer, sessions, locals, counters);
-        reaper = new Reaper(config.reaper(), turn, tree, proposer, preparer, counters);
-        snapshots = new SnapshotScheduler(config.snapshots(), config.seed(), turn, state, counters);
-        view = new LiveServerView(
-                turn,
-                tree,
-                connections,
-                sessions,
-                expirer,
-                consensus,
-                watches,
-                snapshots,
-                counters,
-                stages,
-                authenticator,
-                access);
-        configZnode = new ConfigZnode(turn, tree, watches, features.reconfig());
+                context, replies, proposer, locals, stages, new ClientAuthenticator(context, authenticator, replies));
+        sessionManager = new SessionManager(context, replies, proposer);
+        expirer = new SessionExpirer(context, proposer, preparer, locals);
+        reaper = new Reaper(context, proposer, preparer);
+        snapshots = new SnapshotScheduler(context, state);
+        configZnode = new ConfigZnode(context, watches);
     }
 
     /** Returns the content of the znode that the authentication scheme {@code key} uses. */
@@ -131,20 +85,14 @@ final class ClientService {
         return node == null ? null : node.data();
     }
 
-    /** Starts the timers in the first turn. */
-    void start() {
-        sessionManager.start();
-        snapshots.start();
-    }
-
     /** Starts to serve clients. The tree contains every committed transaction. */
     void begin() {
-        if (consensus.isLeading()) {
+        if (context.isLeading()) {
             Verify.that(
-                    tree.lastZxid() == consensus.lastZxid(),
+                    tree.lastZxid() == context.zab.lastZxid(),
                     "a leader begins with its whole history applied",
                     tree.lastZxid(),
-                    consensus.lastZxid());
+                    context.zab.lastZxid());
             preparer.restart();
             logConfiguration();
             sessionManager.beginLeading();
@@ -152,7 +100,7 @@ final class ClientService {
         } else {
             sessionManager.beginLearning();
         }
-        sessionManager.continueDelayedHandshakes().forEach(this::admitDeferred);
+        sessionManager.continueDelayedHandshakes().forEach(requests::admitDeferred);
     }
 
     /**
@@ -160,15 +108,11 @@ final class ClientService {
      * transaction. Otherwise a member that replays the history would show the former members.
      */
     private void logConfiguration() {
-        EnsembleView ensemble = consensus.ensemble();
-        if (ensemble != null && !proposer.isFull() && configZnode.isMissingInHistory(ensemble.configuration())) {
+        if (!context.zab.isStandalone()
+                && !proposer.isFull()
+                && configZnode.isMissingInHistory(context.zab.membership())) {
             proposer.propose(preparer.logConfiguration(proposer.nextOfServer(0)));
         }
-    }
-
-    /** Starts to serve only reads, since there is no leader. */
-    void beginReadOnly() {
-        sessionManager.beginReadOnly();
     }
 
     /**
@@ -176,111 +120,37 @@ final class ClientService {
      * The sessions stay in the tree.
      */
     void end() {
-        for (ClientConnection connection : connections.all()) {
+        for (ClientConnection connection : context.connections.all()) {
             if (connection.state != ClientConnection.State.OPENED) {
-                connections.end(connection, true, CloseReason.NOT_SERVING);
+                context.connections.end(connection, true, CloseReason.NOT_SERVING);
             }
         }
         proposer.clear();
+        requests.clear();
         sessionManager.end();
         reaper.stop();
-    }
-
-    /** Prepares for a storage operation that builds another tree. */
-    void replacingTree() {
-        snapshots.replacingTree();
-    }
-
-    /** Replaces the tree with one that the storage has built. */
-    void replaceTree(DataTree made) {
-        tree.become(made);
-        configZnode.refresh();
-    }
-
-    /**
-     * Makes a configuration of the ensemble the active one.
-     *
-     * @param byTransaction whether a transaction that is about to be applied puts it into the tree
-     */
-    void configured(Membership membership, boolean byTransaction) {
-        configZnode.use(membership, byTransaction);
-    }
-
-    /** Returns the reason why the server must stop, or null if it need not. */
-    @Nullable
-    String haltReason() {
-        return haltReason;
-    }
-
-    /** Makes the server stop after this step. Only the first reason counts. */
-    void halt(String reason) {
-        if (haltReason == null) {
-            haltReason = reason;
-        }
-    }
-
-    /** Ends all connections of a server that has halted. */
-    void abandonClients() {
-        for (ClientConnection connection : connections.all()) {
-            if (!connection.ended()) {
-                turn.out().close(connection.channel, false, CloseReason.HALTED);
-            }
-        }
     }
 
     void opened(ClientChannel channel) {
         Verify.that(channel.connection == null, "a channel is opened once");
         counters.connectionCount++;
-        connections.add(new ClientConnection(
+        context.connections.add(new ClientConnection(
                 channel,
                 counters.connectionCount,
                 authenticator.initial(channel.peer().address(), channel.peer().transportIds()),
                 watches,
                 replies,
-                turn.wallMillis()));
+                context.wallMillis));
     }
 
     void connect(ClientConnection connection, ConnectRequest request) {
         sessionManager.connect(connection, request);
-        admitDeferred(connection);
-    }
-
-    void request(ClientConnection connection, int xid, OpRequest request) {
-        requests.request(connection, xid, request);
-    }
-
-    void malformed(ClientConnection connection, int xid, int type) {
-        requests.malformed(connection, xid, type);
-    }
-
-    void checked(ClientConnection connection, int xid, CheckedProof proof) {
-        requests.checked(connection, xid, proof);
-    }
-
-    void drained(ClientConnection connection) {
-        requests.drained(connection);
-    }
-
-    void lost(ClientConnection connection) {
-        connections.lost(connection);
-    }
-
-    void sweep() {
-        connections.sweep();
-    }
-
-    /** Begins a snapshot as soon as no other one is running, also if nothing has changed since the last one. */
-    void takeSnapshot() {
-        snapshots.request();
-    }
-
-    void expire(long sessionId) {
-        expirer.expire(sessionId);
+        requests.admitDeferred(connection);
     }
 
     void deadline() {
         expirer.expireDue();
-        if (consensus.isLeading()) {
+        if (context.isLeading()) {
             reaper.run();
         }
         snapshots.run();
@@ -295,7 +165,7 @@ final class ClientService {
      * Continues after transactions were applied: with requests that waited for room, and with work whose time has come.
      */
     void resumeBlocked() {
-        if (!consensus.isServing()) {
+        if (!context.isServing()) {
             return;
         }
         requests.resumeBlocked();
@@ -305,118 +175,38 @@ final class ClientService {
         snapshots.beginIfDue();
     }
 
-    /** Writes a slice of the snapshot for this server's disk. Returns whether there is more. */
-    boolean backgroundSlice(boolean diskAccepts) {
-        if (consensus.isServing()) {
-            snapshots.beginIfDue();
-        }
-        return snapshots.slice(diskAccepts);
-    }
-
-    /** Records that a snapshot for this server's disk was published or abandoned. */
-    void snapshotDone(long zxid, boolean ok) {
-        snapshots.done(zxid, ok);
-    }
-
-    /** Returns the record of the log's growth. */
-    WriteStages stages() {
-        return stages;
-    }
-
-    ServerView view() {
-        return view;
-    }
-
-    /** Throws if the running snapshots keep too much memory. */
-    void verify() {
-        snapshots.verify();
-    }
-
-    /** Applies the transactions of this server up to {@code zxid}, which are now committed. */
-    void commitLocalProposals(long zxid) {
-        while (commitPrepared(zxid)) {
-            // The next one may be committed, too.
+    /** Handles a message that the core has checked: on a leader from a learner, on a learner from its leader. */
+    void received(long from, PeerMessage message) {
+        if (message instanceof PeerMessage.Request request) {
+            proposer.request(from, request);
+        } else if (message instanceof PeerMessage.Pong pong) {
+            sessionManager.touched(pong.touched());
+        } else if (message instanceof PeerMessage.Revalidate revalidate) {
+            context.zab.reply(from, sessionManager.revalidate(from, revalidate));
+        } else if (message instanceof PeerMessage.Revalidated reply) {
+            ClientConnection resumed = sessionManager.revalidated(reply);
+            if (resumed != null) {
+                requests.admitDeferred(resumed);
+            }
         }
     }
 
-    /** Applies the next committed transaction, from this server or from another leader. */
-    void commit(LogEntry committed) {
-        if (!commitPrepared(committed.zxid())) {
+    /** Applies the next committed transaction, and replies to its client if that waits here. */
+    void apply(LogEntry committed) {
+        PendingWrite write = proposer.pollPrepared(committed.zxid());
+        PreparedTxn prepared = write == null ? null : write.prepared();
+        TxnEntry entry;
+        if (prepared != null) {
+            entry = prepared.entry();
+        } else {
             reader.reset(committed.bytes(), 0, committed.bytes().length);
-            TxnEntry entry = TxnEntry.decode(reader);
-            apply(entry, committed.sizeBytes(), proposer.pollForwarded(entry.header()));
+            entry = TxnEntry.decode(reader);
+            write = proposer.pollForwarded(entry.header());
         }
-    }
-
-    private boolean commitPrepared(long zxid) {
-        PendingWrite write = proposer.pollPrepared(zxid);
-        PreparedTxn txn = write == null ? null : write.prepared();
-        if (write == null || txn == null) {
-            return false;
-        }
-        apply(txn.entry(), write.bytes(), write);
-        return true;
-    }
-
-    /** Drops what waits for a learner that has disconnected. */
-    void forgetLearner(long learner) {
-        proposer.forget(learner);
-    }
-
-    /** Handles a message from another member: a leader receives it from a learner, a learner from its leader. */
-    @Nullable
-    PeerMessage received(long from, PeerMessage message) {
-        if (message instanceof PeerMessage.Revalidated reply && !consensus.isLeading()) {
-            ClientConnection ready = sessionManager.revalidated(reply);
-            if (ready != null) {
-                admitDeferred(ready);
-            }
-        } else if (consensus.isLeading()) {
-            if (message instanceof PeerMessage.Request request) {
-                proposer.request(from, request);
-            } else if (message instanceof PeerMessage.Pong pong) {
-                sessionManager.touched(pong.touched());
-            } else if (message instanceof PeerMessage.Revalidate revalidate) {
-                return sessionManager.revalidate(from, revalidate);
-            }
-        }
-        return null;
-    }
-
-    /** Replies to a sync, since everything that it waited for is applied. */
-    void confirmed(ClientConnection connection, QueuedRequest sync) {
-        requests.confirmed(connection, sync);
-    }
-
-    /** Returns the sessions whose clients have shown since the last call that they live. */
-    List<SessionTouch> takeTouches() {
-        for (ClientConnection connection : connections.readingPaused()) {
-            // The client is silent because this member does not read its messages.
-            Session<ClientConnection> session = connection.session;
-            if (session != null) {
-                sessions.touch(session, turn.nowNanos());
-            }
-        }
-        List<Session<ClientConnection>> heard = sessions.takeTouched();
-        List<SessionTouch> touches = new ArrayList<>(heard.size());
-        for (Session<ClientConnection> session : heard) {
-            touches.add(new SessionTouch(session.id(), session.timeoutMillis()));
-        }
-        return touches;
-    }
-
-    /**
-     * Applies a transaction and replies to its client.
-     *
-     * @param size size of the transaction in bytes
-     * @param write the write that became this transaction; null if neither this server nor a client here requested it
-     */
-    private void apply(TxnEntry entry, int size, @Nullable PendingWrite write) {
         if (write != null) {
             requests.beforeApply(write);
         }
         ApplyResult result = tree.apply(entry.header(), entry.txn(), watches);
-        PreparedTxn prepared = write == null ? null : write.prepared();
         if (prepared != null) {
             preparer.applied(prepared);
         }
@@ -424,14 +214,14 @@ final class ClientService {
         checkDigest(entry, prepared != null);
         counters.commitCount++;
         recordPropagation(entry, prepared != null);
-        snapshots.logged(size);
-        view.applied(entry.zxid());
+        snapshots.logged(committed.sizeBytes());
+        counters.applied(entry.zxid(), tree);
         ClientConnection connection = write == null ? null : write.connection();
         TxnType type = entry.header().type();
         if (type == TxnType.CREATE_SESSION) {
             sessionManager.created(entry, connection);
             if (connection != null) {
-                admitDeferred(connection);
+                requests.admitDeferred(connection);
             }
         } else if (type == TxnType.CLOSE_SESSION) {
             sessionManager.closed(entry, connection);
@@ -441,14 +231,13 @@ final class ClientService {
         if (write != null) {
             requests.applied(write, result, entry.zxid());
         }
-        consensus.applied(entry.zxid());
     }
 
     /** Records how long ago the leader proposed the transaction. The clocks of the two members can differ. */
     private void recordPropagation(TxnEntry entry, boolean preparedHere) {
-        long millis = turn.wallMillis() - entry.header().timeMillis();
+        long millis = context.wallMillis - entry.header().timeMillis();
         counters.propagationMillis.record(millis);
-        if (consensus.ensemble() != null) {
+        if (!context.zab.isStandalone()) {
             (preparedHere ? counters.quorumAckMillis : counters.commitPropagationMillis).record(millis);
         }
     }
@@ -466,12 +255,6 @@ final class ClientService {
         Verify.that(!preparedHere, "the tree is as it was prepared", tree.digest(), digest.treeDigest());
         counters.digestMismatchCount++;
         long actual = tree.digest();
-        turn.out().report(events -> events.digestMismatch(entry.zxid(), digest.treeDigest(), actual));
-    }
-
-    private void admitDeferred(ClientConnection connection) {
-        if (connection.state == ClientConnection.State.READY && !connection.queue.isEmpty()) {
-            requests.admitDeferred(connection);
-        }
+        context.out.report(events -> events.digestMismatch(entry.zxid(), digest.treeDigest(), actual));
     }
 }

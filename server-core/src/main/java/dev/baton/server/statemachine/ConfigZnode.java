@@ -16,24 +16,16 @@ import org.jspecify.annotations.Nullable;
  * before its transaction.
  */
 final class ConfigZnode {
-    private final TurnContext turn;
-    private final DataTree tree;
+    private final ServerContext context;
     private final WatchManager watches;
-    private final boolean reconfigures;
     private @Nullable Membership current;
 
     /** The text that the last transaction gave to the znode, if this member has replaced it. */
     private byte @Nullable [] replaced;
 
-    /**
-     * @param reconfigures whether the configuration is part of the committed history; if not, each member writes its
-     *     own one, whatever its tree contained
-     */
-    ConfigZnode(TurnContext turn, DataTree tree, WatchManager watches, boolean reconfigures) {
-        this.turn = turn;
-        this.tree = tree;
+    ConfigZnode(ServerContext context, WatchManager watches) {
+        this.context = context;
         this.watches = watches;
-        this.reconfigures = reconfigures;
     }
 
     /**
@@ -51,18 +43,20 @@ final class ConfigZnode {
     /** Updates the znode after the tree was replaced. */
     void refresh() {
         Membership membership = current;
-        Znode node = tree.find(DataTree.CONFIG_PATH);
+        Znode node = context.tree.find(DataTree.CONFIG_PATH);
         if (membership == null || node == null) {
             return;
         }
         byte[] text = membership.text().getBytes(StandardCharsets.UTF_8);
         byte[] there = node.data();
         boolean known = there != null && (Arrays.equals(text, there) || isLogged(node) && haveSameMembers(text, there));
-        boolean newer = reconfigures && node.storedStat().mzxid() > membership.version();
+        // Without reconfiguration, each member writes the list of its file, whatever its tree contained.
+        boolean newer =
+                context.config.features().reconfig() && node.storedStat().mzxid() > membership.version();
         if (!known && !newer) {
             replaced = isLogged(node) ? there : replaced;
             long epoch = Zxid.epoch(membership.version());
-            tree.configure(text, Zxid.start(epoch), turn.wallMillis(), watches);
+            context.tree.configure(text, Zxid.start(epoch), context.wallMillis, watches);
         }
     }
 
@@ -71,7 +65,7 @@ final class ConfigZnode {
      * or has changed it in the files after a transaction. A member that replays the history would show the former one.
      */
     boolean isMissingInHistory(Membership active) {
-        Znode node = tree.find(DataTree.CONFIG_PATH);
+        Znode node = context.tree.find(DataTree.CONFIG_PATH);
         byte[] logged = node != null && isLogged(node) ? node.data() : replaced;
         return logged == null
                 ? Zxid.counter(active.version()) != 0

@@ -3,8 +3,6 @@ package dev.baton.server.statemachine;
 import dev.baton.data.CreateMode;
 import dev.baton.data.ErrorCode;
 import dev.baton.server.session.Session;
-import dev.baton.server.session.SessionTracker;
-import dev.baton.server.tree.DataTree;
 import dev.baton.wire.op.CreateRequest;
 import dev.baton.wire.op.Multi;
 import dev.baton.wire.op.OpCode;
@@ -18,23 +16,10 @@ import dev.baton.wire.op.OpRequest;
  * @protocol quorum-wire.md#12-what-must-agree-between-members-of-a-mixed-ensemble
  */
 final class LocalSessions {
-    private final SessionPolicy policy;
-    private final TurnContext turn;
-    private final DataTree tree;
-    private final ClientConnections connections;
-    private final SessionTracker<ClientConnection> sessions;
+    private final ServerContext context;
 
-    LocalSessions(
-            SessionPolicy policy,
-            TurnContext turn,
-            DataTree tree,
-            ClientConnections connections,
-            SessionTracker<ClientConnection> sessions) {
-        this.policy = policy;
-        this.turn = turn;
-        this.tree = tree;
-        this.connections = connections;
-        this.sessions = sessions;
+    LocalSessions(ServerContext context) {
+        this.context = context;
     }
 
     /**
@@ -43,12 +28,14 @@ final class LocalSessions {
      * @return whether the caller must begin the session in the ensemble before the write
      */
     boolean upgradeFor(Session<ClientConnection> session, OpRequest request) {
-        if (!session.local() || policy.local() != SessionPolicy.Local.UPGRADED || !makesEphemeral(request)) {
+        if (!session.local()
+                || context.config.sessions().local() != SessionPolicy.Local.UPGRADED
+                || !makesEphemeral(request)) {
             return false;
         }
-        sessions.upgradeToGlobal(session, turn.nowNanos());
+        context.sessions.upgradeToGlobal(session, context.nowNanos);
         int timeoutMillis = session.timeoutMillis();
-        turn.out().report(events -> events.sessionUpgraded(session.id(), timeoutMillis));
+        context.out.report(events -> events.sessionUpgraded(session.id(), timeoutMillis));
         return true;
     }
 
@@ -84,13 +71,13 @@ final class LocalSessions {
 
     private void end(Session<ClientConnection> session, boolean expired, CloseReason reason) {
         ClientConnection connection = session.connection();
-        sessions.remove(session);
+        context.sessions.remove(session);
         if (connection != null) {
-            connections.end(connection, true, reason);
+            context.connections.end(connection, true, reason);
         }
         ClientChannel channel = connection == null ? null : connection.channel;
-        long zxid = tree.lastZxid();
-        turn.out().report(events -> events.sessionEnded(session.id(), expired, 0, zxid, channel));
+        long zxid = context.tree.lastZxid();
+        context.out.report(events -> events.sessionEnded(session.id(), expired, 0, zxid, channel));
     }
 
     private static boolean makesEphemeral(OpRequest request) {

@@ -2,8 +2,8 @@ package dev.baton.server.statemachine;
 
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.ZabMachine;
-import dev.baton.server.zab.ZabOutput;
 import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.log.Zxid;
@@ -51,13 +51,11 @@ final class MemberCounters {
     private long proposedNanos;
     private long roleSinceNanos;
     private long lookingCount;
-    private long snapshotSyncCount;
-    private long logSyncCount;
     private long proposalReceivedCount;
     private long commitReceivedCount;
 
     /** Records the role and the phase of this member from now on. */
-    void role(ZabOutput.RoleChanged next, long nowNanos) {
+    void role(RoleChange next, long nowNanos) {
         if (role == null) {
             unavailableSinceNanos = nowNanos;
         }
@@ -128,18 +126,6 @@ final class MemberCounters {
         }
     }
 
-    /** Records that this leader sends a snapshot to a learner. */
-    void snapshotSync() {
-        snapshotSyncCount++;
-    }
-
-    /** Counts a message that begins to bring a learner up to date by parts of the log. */
-    void sent(PeerMessage message) {
-        if (message.kind() == PeerMessage.Kind.DIFF || message.kind() == PeerMessage.Kind.TRUNC) {
-            logSyncCount++;
-        }
-    }
-
     void received(PeerMessage message, long wallMillis) {
         switch (message.kind()) {
             case PROPOSAL -> {
@@ -172,8 +158,8 @@ final class MemberCounters {
                 zab.pendingSyncCount(),
                 role == PeerState.LEADING ? (nowNanos - roleSinceNanos) / NANOS_PER_MILLI : 0,
                 lookingCount,
-                snapshotSyncCount,
-                logSyncCount,
+                zab.snapshotSyncCount(),
+                zab.logSyncCount(),
                 proposalReceivedCount,
                 commitReceivedCount,
                 times());

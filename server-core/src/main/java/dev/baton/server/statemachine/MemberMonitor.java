@@ -5,10 +5,9 @@ import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.quorum.Membership;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.LearnerStatus;
+import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.TransitionReason;
-import dev.baton.server.zab.ZabConfig;
 import dev.baton.server.zab.ZabMachine;
-import dev.baton.server.zab.ZabOutput.RoleChanged;
 import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.election.PeerState;
 import java.util.ArrayList;
@@ -65,12 +64,11 @@ final class MemberMonitor {
     }
 
     private final long self;
-    private final boolean offersReadOnly;
     private final long leaderSilenceNanos;
-    private final TurnContext turn;
+    private final ServerContext context;
     private final ZabMachine zab;
     private final SortedMap<Long, Peer> peers = new TreeMap<>();
-    private RoleChanged role;
+    private RoleChange role = RoleChange.START;
     private boolean hasServed;
 
     /** The time since which this member serves clients, or does not. */
@@ -79,18 +77,16 @@ final class MemberMonitor {
     private long leaderHeardNanos;
     private long nextReportNanos;
 
-    MemberMonitor(ZabConfig config, boolean offersReadOnly, TurnContext turn, ZabMachine zab, RoleChanged role) {
-        this.self = config.self();
-        this.offersReadOnly = offersReadOnly;
+    MemberMonitor(ServerContext context) {
+        this.context = context;
+        this.zab = context.zab;
+        this.self = zab.self();
         // The leader sends a ping twice in a tick.
-        this.leaderSilenceNanos = Math.max(SECOND_NANOS, config.tickNanos() * 3 / 4);
-        this.turn = turn;
-        this.zab = zab;
-        this.role = role;
+        this.leaderSilenceNanos = Math.max(SECOND_NANOS, context.zabConfig.tickNanos() * 3 / 4);
     }
 
     void start() {
-        sinceNanos = turn.nowNanos();
+        sinceNanos = context.nowNanos;
         nextReportNanos = sinceNanos;
     }
 
@@ -113,7 +109,7 @@ final class MemberMonitor {
     // ---- events ----
 
     /** Records the role of this member from now on. */
-    void roleChanged(RoleChanged next) {
+    void roleChanged(RoleChange next) {
         boolean leaderLeft =
                 isLearning() && next.role() == PeerState.LOOKING && next.reason() != TransitionReason.RECONFIGURED;
         if (leaderLeft && !peer(role.leader()).lost) {
@@ -123,7 +119,7 @@ final class MemberMonitor {
         role = next;
         if (served != isServing()) {
             hasServed |= isServing();
-            sinceNanos = turn.nowNanos();
+            sinceNanos = context.nowNanos;
             nextReportNanos = sinceNanos;
             leaderHeardNanos = sinceNanos;
             for (Peer peer : peers.values()) {
@@ -149,7 +145,7 @@ final class MemberMonitor {
     void heard(long member) {
         peer(member).heard = true;
         if (isLearning() && member == role.leader()) {
-            leaderHeardNanos = turn.nowNanos();
+            leaderHeardNanos = context.nowNanos;
             if (peer(member).lost) {
                 reportReachable(member, peer(member), null);
             }
@@ -224,7 +220,7 @@ final class MemberMonitor {
 
     /** Reports what has changed, if it is time for that. */
     void check() {
-        long now = turn.nowNanos();
+        long now = context.nowNanos;
         if (isLeading()) {
             checkLearners(now);
         } else if (now >= nextDeadlineNanos()) {
@@ -264,25 +260,25 @@ final class MemberMonitor {
     }
 
     private void lose(long member, String reason) {
-        peer(member).change(true, turn.nowNanos());
+        peer(member).change(true, context.nowNanos);
         peer(member).lastProblem = reason;
         String address = addressOf(member);
         ServerEvents.Quorum quorum = quorum();
-        turn.out().report(events -> events.memberLost(member, address, reason, quorum));
+        context.out.report(events -> events.memberLost(member, address, reason, quorum));
     }
 
     private void reportReachable(long member, Peer peer, @Nullable LearnerStatus learner) {
-        long lostNanos = turn.nowNanos() - peer.changedNanos;
+        long lostNanos = context.nowNanos - peer.changedNanos;
         // The member did not synchronise again if it was only silent.
         boolean synced = learner != null && learner.servedNanos() <= lostNanos;
         ServerEvents.Synchronisation sync = learner == null || learner.sync() == null || !synced
                 ? null
                 : new ServerEvents.Synchronisation(
                         learner.sync(), learner.missingCount(), learner.syncNanos() / NANOS_PER_MILLI);
-        peer.change(false, turn.nowNanos());
+        peer.change(false, context.nowNanos);
         String address = addressOf(member);
         ServerEvents.Quorum quorum = quorum();
-        turn.out().report(events -> events.memberReturned(member, address, lostNanos / NANOS_PER_MILLI, sync, quorum));
+        context.out.report(events -> events.memberReturned(member, address, lostNanos / NANOS_PER_MILLI, sync, quorum));
     }
 
     private void reportNoLeader(long now) {
@@ -303,8 +299,8 @@ final class MemberMonitor {
                 isQuorumReachable(),
                 (now - sinceNanos) / NANOS_PER_MILLI,
                 !hasServed,
-                offersReadOnly);
-        turn.out().report(events -> events.noLeader(state));
+                context.config.features().readOnlyMode());
+        context.out.report(events -> events.noLeader(state));
     }
 
     private static boolean isReachable(Peer peer) {
@@ -319,7 +315,7 @@ final class MemberMonitor {
 
     private SortedMap<Long, LearnerStatus> learners() {
         SortedMap<Long, LearnerStatus> learners = new TreeMap<>();
-        zab.learners(turn.nowNanos()).forEach(learner -> learners.put(learner.id(), learner));
+        zab.learners().forEach(learner -> learners.put(learner.id(), learner));
         return learners;
     }
 
@@ -405,7 +401,7 @@ final class MemberMonitor {
                     addressOf(member),
                     zab.membership().isVoter(member),
                     problem,
-                    (turn.nowNanos() - Math.max(peer.changedNanos, sinceNanos)) / NANOS_PER_MILLI,
+                    (context.nowNanos - Math.max(peer.changedNanos, sinceNanos)) / NANOS_PER_MILLI,
                     learner == null ? 0 : learner.lagCount(),
                     learner == null ? 0 : learner.lagNanos() / NANOS_PER_MILLI,
                     problem == null ? peer.lastProblem : problem));

@@ -6,13 +6,13 @@ import dev.baton.server.auth.Identities;
 import dev.baton.server.prepare.PreparedTxn;
 import dev.baton.server.prepare.TxnContext;
 import dev.baton.server.prepare.TxnPreparer;
-import dev.baton.server.session.ClosedSessions;
 import dev.baton.server.session.Session;
 import dev.baton.server.session.SessionIds;
-import dev.baton.server.session.SessionTracker;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.verify.Verify;
 import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.TransitionReason;
+import dev.baton.server.zab.log.LogEntry;
 import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
@@ -50,17 +50,10 @@ final class Proposer {
     /** A learner's request that waits for room among the proposals. */
     private record Waiting(long learner, PeerMessage.Request request) {}
 
-    private final ServerLimits limits;
-    private final boolean localSessions;
     private final int serverId;
-    private final TurnContext turn;
-    private final ClientConnections connections;
-    private final Consensus consensus;
+    private final ServerContext context;
     private final TxnPreparer preparer;
-    private final SessionTracker<ClientConnection> sessions;
-    private final ClosedSessions ended;
     private final LocalSessions locals;
-    private final ServerCounters counters;
 
     private final ArrayDeque<PendingWrite> queue = new ArrayDeque<>();
     private final WireWriter scratch = new WireWriter();
@@ -75,41 +68,26 @@ final class Proposer {
     private final ArrayDeque<Waiting> ofLearners = new ArrayDeque<>();
     private final Map<Long, Long> bytesOfLearners = new HashMap<>();
 
-    Proposer(
-            ServerConfig config,
-            TurnContext turn,
-            ClientConnections connections,
-            Consensus consensus,
-            TxnPreparer preparer,
-            SessionTracker<ClientConnection> sessions,
-            ClosedSessions ended,
-            LocalSessions locals,
-            ServerCounters counters) {
-        this.limits = config.limits();
-        this.localSessions = config.sessions().beginsLocal();
-        this.serverId = config.serverId();
-        this.turn = turn;
-        this.connections = connections;
-        this.consensus = consensus;
+    Proposer(ServerContext context, TxnPreparer preparer, LocalSessions locals) {
+        this.context = context;
         this.preparer = preparer;
-        this.sessions = sessions;
-        this.ended = ended;
         this.locals = locals;
-        this.counters = counters;
-        this.counter = (int) config.seed();
+        this.serverId = context.config.serverId();
+        this.counter = (int) context.config.seed();
     }
 
     /** Returns whether there is no room for another write: on a leader for a proposal, on a learner for a message. */
     boolean isFull() {
-        return bytes >= limits.proposalBytesMax()
-                || consensus.isLeading() && (queue.size() >= limits.proposalCountMax() || !consensus.takesProposals());
+        return bytes >= context.limits.proposalBytesMax()
+                || context.isLeading()
+                        && (queue.size() >= context.limits.proposalCountMax() || !context.takesProposals());
     }
 
     /** Returns whether at most half of the room is in use. */
     private boolean isBelowLowWatermark() {
-        return bytes <= limits.proposalBytesMax() / 2
-                && (!consensus.isLeading()
-                        || queue.size() <= limits.proposalCountMax() / 2 && consensus.takesProposals());
+        return bytes <= context.limits.proposalBytesMax() / 2
+                && (!context.isLeading()
+                        || queue.size() <= context.limits.proposalCountMax() / 2 && context.takesProposals());
     }
 
     /** Drops all writes when service ends. The next leader decides whether they will be applied. */
@@ -184,34 +162,34 @@ final class Proposer {
         if (isFull()) {
             connection.blocked = true;
             blocked.add(connection);
-            connections.pause(connection, ClientConnection.PAUSED_PROPOSALS);
+            context.connections.pause(connection, ClientConnection.PAUSED_PROPOSALS);
             return false;
         }
         return readBytesBefore == 0
-                || readBytesBefore + connection.channel.outboundBytes() <= limits.outboundBytesSoft();
+                || readBytesBefore + connection.channel.outboundBytes() <= context.limits.outboundBytesSoft();
     }
 
     private void propose(
             ClientConnection connection, Session<ClientConnection> session, QueuedRequest pending, OpRequest request) {
-        counters.writeCount++;
+        context.counters.writeCount++;
         pending.proposed = true;
-        pending.proposedNanos = turn.nowNanos();
+        pending.proposedNanos = context.nowNanos;
         connection.unproposedCount--;
         if (locals.answers(session, pending, request)) {
             return;
         }
         int cxid = numberOf(pending);
-        if (!consensus.isLeading()) {
+        if (!context.isLeading()) {
             forward(messageOf(session.id(), cxid, request, pending.who.ids()), connection, pending);
             return;
         }
-        TxnContext context = next(session.id(), cxid, pending.who);
+        TxnContext txnContext = next(session.id(), cxid, pending.who);
         PreparedTxn txn;
         if (request.op() == OpCode.CLOSE_SESSION) {
             session.markClosing();
-            txn = preparer.closeSession(context);
+            txn = preparer.closeSession(txnContext);
         } else {
-            txn = preparer.prepare(request, session.local() ? context.ofLocalSession() : context);
+            txn = preparer.prepare(request, session.local() ? txnContext.ofLocalSession() : txnContext);
         }
         propose(txn, connection, pending);
     }
@@ -222,7 +200,7 @@ final class Proposer {
      * @param connection the client that waits for the session, or null
      */
     void beginSession(long id, int timeoutMillis, @Nullable ClientConnection connection) {
-        if (consensus.isLeading()) {
+        if (context.isLeading()) {
             propose(preparer.createSession(timeoutMillis, nextOfServer(id)), connection, null);
         } else {
             forward(messageOf(id, 0, new CreateSession.Request(timeoutMillis), null), connection, null);
@@ -240,20 +218,22 @@ final class Proposer {
     }
 
     private TxnContext next(long sessionId, int cxid, Identities who) {
-        return new TxnContext(sessionId, cxid, consensus.nextZxid(), turn.wallMillis(), who);
+        return new TxnContext(sessionId, cxid, context.zab.nextZxid(), context.wallMillis, who);
     }
 
     /** Encodes a transaction once and proposes it. */
     private void propose(PreparedTxn txn, @Nullable ClientConnection connection, @Nullable QueuedRequest request) {
         TxnHeader header = txn.entry().header();
         long zxid = header.zxid();
-        Verify.that(zxid == consensus.nextZxid(), "proposals are numbered without gaps", zxid, consensus.nextZxid());
+        Verify.that(
+                zxid == context.zab.nextZxid(), "proposals are numbered without gaps", zxid, context.zab.nextZxid());
         scratch.clear(SCRATCH_BYTES_KEPT);
         txn.entry().encode(scratch);
         byte[] entry = scratch.toByteArray();
         add(new PendingWrite(header.clientId(), header.cxid(), zxid, entry.length, txn, connection, request));
-        counters.proposed(entry.length);
-        consensus.propose(zxid, entry);
+        context.counters.proposed(entry.length);
+        context.memberCounters.proposed(zxid, context.nowNanos);
+        context.zab.propose(new LogEntry(zxid, entry));
     }
 
     // ---- between a learner and its leader ----
@@ -269,8 +249,14 @@ final class Proposer {
     private void forward(
             PeerMessage.Request message, @Nullable ClientConnection connection, @Nullable QueuedRequest request) {
         add(new PendingWrite(
-                message.sessionId(), message.cxid(), consensus.lastZxid(), sizeOf(message), null, connection, request));
-        consensus.forward(message);
+                message.sessionId(),
+                message.cxid(),
+                context.zab.lastZxid(),
+                sizeOf(message),
+                null,
+                connection,
+                request));
+        context.zab.forward(message);
     }
 
     private static int sizeOf(PeerMessage.Request message) {
@@ -285,11 +271,11 @@ final class Proposer {
     void request(long learner, PeerMessage.Request request) {
         if (ofLearners.isEmpty() && !isFull()) {
             take(learner, request);
-        } else if (bytesOfLearners.getOrDefault(learner, 0L) < 2L * limits.proposalBytesMax()) {
+        } else if (bytesOfLearners.getOrDefault(learner, 0L) < 2L * context.limits.proposalBytesMax()) {
             ofLearners.add(new Waiting(learner, request));
             bytesOfLearners.merge(learner, (long) sizeOf(request), Long::sum);
         } else {
-            consensus.disconnectOverloading(learner);
+            context.zab.disconnect(learner, TransitionReason.TOO_MANY_WRITES);
         }
     }
 
@@ -313,7 +299,7 @@ final class Proposer {
     private void take(long learner, PeerMessage.Request request) {
         List<AclId> ids = request.identities();
         Identities who = Identities.forwarded(ids == null ? List.of() : ids);
-        counters.writeCount++;
+        context.counters.writeCount++;
         propose(prepare(learner, request, next(request.sessionId(), request.cxid(), who)));
     }
 
@@ -321,42 +307,44 @@ final class Proposer {
      * Prepares a learner's request. Where members may have local sessions, the leader treats an unknown session as local
      * to the learner. The exceptions are sessions that began here or have ended.
      */
-    private PreparedTxn prepare(long learner, PeerMessage.Request request, TxnContext context) {
+    private PreparedTxn prepare(long learner, PeerMessage.Request request, TxnContext txnContext) {
         OpCode op = OpCode.of(request.opCode());
         OpRequest decoded = op == null ? null : decode(op, request.body());
-        Session<ClientConnection> session = sessions.find(request.sessionId());
+        Session<ClientConnection> session = context.sessions.find(request.sessionId());
         if (decoded instanceof CreateSession.Request create) {
-            return createSession(learner, session, create, context);
+            return createSession(learner, session, create, txnContext);
         }
         if (session == null && isLocalElsewhere(request.sessionId()) && op != OpCode.CLOSE_SESSION) {
-            return prepare(op, decoded, context.ofLocalSession());
+            return prepare(op, decoded, txnContext.ofLocalSession());
         }
         if (session == null || session.closing() || session.local()) {
-            return preparer.refuse(ErrorCode.SESSION_EXPIRED, context);
+            return preparer.refuse(ErrorCode.SESSION_EXPIRED, txnContext);
         }
         if (session.owner() != 0 && session.owner() != learner) {
-            return preparer.refuse(ErrorCode.SESSION_MOVED, context);
+            return preparer.refuse(ErrorCode.SESSION_MOVED, txnContext);
         }
         session.setOwner(learner);
-        sessions.touch(session, turn.nowNanos());
+        context.sessions.touch(session, context.nowNanos);
         if (op == OpCode.CLOSE_SESSION) {
             session.markClosing();
-            return preparer.closeSession(context);
+            return preparer.closeSession(txnContext);
         }
-        return prepare(op, decoded, context);
+        return prepare(op, decoded, txnContext);
     }
 
     private boolean isLocalElsewhere(long sessionId) {
-        return localSessions && SessionIds.serverIdOf(sessionId) != serverId && !ended.contains(sessionId);
+        return context.config.sessions().beginsLocal()
+                && SessionIds.serverIdOf(sessionId) != serverId
+                && !context.closedSessions.contains(sessionId);
     }
 
-    private PreparedTxn prepare(@Nullable OpCode op, @Nullable OpRequest decoded, TxnContext context) {
+    private PreparedTxn prepare(@Nullable OpCode op, @Nullable OpRequest decoded, TxnContext txnContext) {
         if (op == null || !op.isWrite() || !op.spec().topLevel()) {
-            return preparer.refuse(ErrorCode.UNIMPLEMENTED, context);
+            return preparer.refuse(ErrorCode.UNIMPLEMENTED, txnContext);
         }
         return decoded == null || RequestPipeline.hasUnknownMode(decoded)
-                ? preparer.refuse(ErrorCode.MARSHALLING_ERROR, context)
-                : preparer.prepare(decoded, context);
+                ? preparer.refuse(ErrorCode.MARSHALLING_ERROR, txnContext)
+                : preparer.prepare(decoded, txnContext);
     }
 
     /**
@@ -367,13 +355,14 @@ final class Proposer {
             long learner,
             @Nullable Session<ClientConnection> session,
             CreateSession.Request create,
-            TxnContext context) {
+            TxnContext txnContext) {
         if (session != null) {
-            return preparer.refuse(ErrorCode.SESSION_EXPIRED, context);
+            return preparer.refuse(ErrorCode.SESSION_EXPIRED, txnContext);
         }
-        sessions.open(context.sessionId(), create.timeoutMillis(), turn.nowNanos())
+        context.sessions
+                .open(txnContext.sessionId(), create.timeoutMillis(), context.nowNanos)
                 .setOwner(learner);
-        return preparer.createSession(create.timeoutMillis(), context);
+        return preparer.createSession(create.timeoutMillis(), txnContext);
     }
 
     private static @Nullable OpRequest decode(OpCode op, byte[] body) {
@@ -397,11 +386,11 @@ final class Proposer {
         return first;
     }
 
-    /** Takes the first write if this server has prepared it, and its zxid is at most {@code zxid}. */
+    /** Takes the first write if this server has prepared it as the transaction {@code zxid}. */
     @Nullable
     PendingWrite pollPrepared(long zxid) {
         PendingWrite first = queue.peek();
-        return first == null || first.prepared() == null || first.zxid() > zxid ? null : remove();
+        return first == null || first.prepared() == null || first.zxid() != zxid ? null : remove();
     }
 
     /**
@@ -416,7 +405,7 @@ final class Proposer {
         PendingWrite first = remove();
         while (!isOrigin(first, txn)) {
             if (first.connection() != null) {
-                connections.end(first.connection(), false, CloseReason.WRITE_SKIPPED);
+                context.connections.end(first.connection(), false, CloseReason.WRITE_SKIPPED);
             }
             first = remove();
         }
@@ -425,9 +414,9 @@ final class Proposer {
 
     // ---- numbers of writes ----
 
-    /** Returns the number for the next write of a client. A server alone uses the xid, as Apache ZooKeeper does. */
+    /** Returns the number for the next write of a client. A standalone server uses the xid, as Apache ZooKeeper does. */
     private int numberOf(QueuedRequest write) {
-        return consensus.ensemble() == null ? write.xid : prefix() | (++counter & COUNTER_MASK);
+        return context.zab.isStandalone() ? write.xid : prefix() | (++counter & COUNTER_MASK);
     }
 
     private int prefix() {

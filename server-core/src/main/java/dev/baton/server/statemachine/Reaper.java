@@ -2,7 +2,6 @@ package dev.baton.server.statemachine;
 
 import dev.baton.server.prepare.PreparedTxn;
 import dev.baton.server.prepare.TxnPreparer;
-import dev.baton.server.tree.DataTree;
 import java.util.ArrayDeque;
 
 /**
@@ -20,11 +19,9 @@ final class Reaper {
     private static final long BATCH_NANOS = 100 * NANOS_PER_MILLI;
 
     private final ReaperPolicy policy;
-    private final TurnContext turn;
-    private final DataTree tree;
+    private final ServerContext context;
     private final Proposer proposer;
     private final TxnPreparer preparer;
-    private final ServerCounters counters;
     private final ArrayDeque<String> due = new ArrayDeque<>();
     private final int batchMax;
     private final long batchNanos;
@@ -40,29 +37,21 @@ final class Reaper {
     private long nextSearchNanos = Long.MAX_VALUE;
     private long nextBatchNanos = Long.MAX_VALUE;
 
-    Reaper(
-            ReaperPolicy policy,
-            TurnContext turn,
-            DataTree tree,
-            Proposer proposer,
-            TxnPreparer preparer,
-            ServerCounters counters) {
-        this.policy = policy;
-        this.turn = turn;
-        this.tree = tree;
+    Reaper(ServerContext context, Proposer proposer, TxnPreparer preparer) {
+        this.context = context;
         this.proposer = proposer;
         this.preparer = preparer;
-        this.counters = counters;
+        policy = context.config.reaper();
         batchMax = (int) Math.max(1, policy.perMinuteMax() * BATCH_NANOS / NANOS_PER_MINUTE);
         batchNanos = batchMax * NANOS_PER_MINUTE / policy.perMinuteMax();
     }
 
     /** Starts to delete znodes when this server begins to lead. */
     void start() {
-        reapMillis = turn.wallMillis();
-        reapMillisNanos = turn.nowNanos();
+        reapMillis = context.wallMillis;
+        reapMillisNanos = context.nowNanos;
         if (policy.checkIntervalMillis() > 0) {
-            nextSearchNanos = turn.nowNanos() + policy.checkIntervalMillis() * NANOS_PER_MILLI;
+            nextSearchNanos = context.nowNanos + policy.checkIntervalMillis() * NANOS_PER_MILLI;
         }
     }
 
@@ -79,7 +68,7 @@ final class Reaper {
     }
 
     void run() {
-        long now = turn.nowNanos();
+        long now = context.nowNanos;
         if (now >= nextSearchNanos) {
             nextSearchNanos = now + policy.checkIntervalMillis() * NANOS_PER_MILLI;
             search();
@@ -100,10 +89,10 @@ final class Reaper {
         long rate = policy.perMinuteMax() * policy.checkIntervalMillis() * NANOS_PER_MILLI / NANOS_PER_MINUTE;
         int max = (int) Math.min(Math.max(batchMax, rate), 1 << 20);
         advanceReapMillis();
-        due.addAll(tree.reapable(reapMillis, policy.neverUsedMillis(), max));
+        due.addAll(context.tree.reapable(reapMillis, policy.neverUsedMillis(), max));
         moreDue = due.size() == max;
         if (!due.isEmpty() && nextBatchNanos == Long.MAX_VALUE) {
-            nextBatchNanos = turn.nowNanos();
+            nextBatchNanos = context.nowNanos;
         }
     }
 
@@ -112,9 +101,9 @@ final class Reaper {
      * a hypervisor sets the clock forward by hours, clients still have time to renew their TTL nodes.
      */
     private void advanceReapMillis() {
-        long passedMillis = (turn.nowNanos() - reapMillisNanos) / NANOS_PER_MILLI;
-        reapMillis = Math.min(turn.wallMillis(), reapMillis + passedMillis + passedMillis / 4);
-        reapMillisNanos = turn.nowNanos();
+        long passedMillis = (context.nowNanos - reapMillisNanos) / NANOS_PER_MILLI;
+        reapMillis = Math.min(context.wallMillis, reapMillis + passedMillis + passedMillis / 4);
+        reapMillisNanos = context.nowNanos;
     }
 
     private void reapBatch() {
@@ -127,12 +116,12 @@ final class Reaper {
             }
         }
         if (reaped > 0) {
-            counters.reapedCount += reaped;
+            context.counters.reapedCount += reaped;
             int nodeCount = reaped;
-            turn.out().report(events -> events.reaped(nodeCount));
+            context.out.report(events -> events.reaped(nodeCount));
         }
         // The next batch counts from the time when this one was due, so that late turns do not lower the rate.
-        nextBatchNanos = Math.max(nextBatchNanos + batchNanos, turn.nowNanos());
+        nextBatchNanos = Math.max(nextBatchNanos + batchNanos, context.nowNanos);
         if (due.isEmpty() && moreDue) {
             search();
         }

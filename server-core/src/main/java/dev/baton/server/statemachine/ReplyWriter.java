@@ -19,32 +19,18 @@ import org.jspecify.annotations.Nullable;
 final class ReplyWriter implements ClientConnection.EventWriter {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    private final ServerLimits limits;
-    private final TurnContext turn;
-    private final DataTree tree;
+    private final ServerContext context;
     private final Handlers handlers;
-    private final ClientConnections connections;
-    private final ServerCounters counters;
     private final ReplyBuilder reply = new ReplyBuilder();
 
-    ReplyWriter(
-            ServerLimits limits,
-            TurnContext turn,
-            DataTree tree,
-            Handlers handlers,
-            ClientConnections connections,
-            ServerCounters counters) {
-        this.limits = limits;
-        this.turn = turn;
-        this.tree = tree;
+    ReplyWriter(ServerContext context, Handlers handlers) {
+        this.context = context;
         this.handlers = handlers;
-        this.connections = connections;
-        this.counters = counters;
     }
 
     /** Returns whether the server must not reply to reads now, because the client reads too slowly. */
     boolean outboundFull(ClientConnection connection) {
-        return connection.channel.outboundBytes() > limits.outboundBytesSoft();
+        return connection.channel.outboundBytes() > context.limits.outboundBytesSoft();
     }
 
     /**
@@ -52,7 +38,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
      * ends the connection. All that such a request can change are the watches of its connection, which end with it.
      */
     void read(ClientConnection connection, int xid, OpRequest request, Identities who, long sinceNanos) {
-        long zxid = tree.lastZxid();
+        long zxid = context.tree.lastZxid();
         WireWriter out = connection.channel.out();
         int before = out.size();
         reply.open(out, xid, zxid);
@@ -62,11 +48,11 @@ final class ReplyWriter implements ClientConnection.EventWriter {
         } catch (RuntimeException e) {
             out.truncate(before);
             long sessionId = connection.sessionId();
-            turn.out().report(events -> events.requestFailed(sessionId, e));
-            connections.end(connection, true, CloseReason.READ_FAILED);
+            context.out.report(events -> events.requestFailed(sessionId, e));
+            context.connections.end(connection, true, CloseReason.READ_FAILED);
             return;
         }
-        counters.readCount++;
+        context.counters.readCount++;
         finish(connection, request.op(), xid, zxid, err, sinceNanos);
     }
 
@@ -78,7 +64,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
     }
 
     private byte @Nullable [] configuration() {
-        Znode node = tree.find(DataTree.CONFIG_PATH);
+        Znode node = context.tree.find(DataTree.CONFIG_PATH);
         return node == null ? null : node.data();
     }
 
@@ -96,7 +82,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
         reply.open(connection.channel.out(), xid, 0);
         reply.body().writeBuffer(token);
         reply.error(error.code());
-        finish(connection, OpCode.SASL, xid, 0, 0, turn.nowNanos());
+        finish(connection, OpCode.SASL, xid, 0, 0, context.nowNanos);
     }
 
     /** Replies to a handshake. */
@@ -114,42 +100,42 @@ final class ReplyWriter implements ClientConnection.EventWriter {
             return;
         }
         connection.channel.out().writeBytes(frame.array(), 0, frame.size());
-        counters.watchEventCount++;
-        counters.watchEventBytes += frame.size() - FrameLimits.LENGTH_BYTES;
+        context.counters.watchEventCount++;
+        context.counters.watchEventBytes += frame.size() - FrameLimits.LENGTH_BYTES;
         sent(connection);
     }
 
     private void finish(
             ClientConnection connection, @Nullable OpCode op, int xid, long zxid, int err, long sinceNanos) {
         int length = reply.close(err);
-        if (length > limits.outboundBytesHard()) {
+        if (length > context.limits.outboundBytesHard()) {
             WireWriter out = connection.channel.out();
             out.truncate(out.size() - length);
-            connections.end(connection, true, CloseReason.REPLY_TOO_LARGE);
+            context.connections.end(connection, true, CloseReason.REPLY_TOO_LARGE);
             return;
         }
-        long nanos = turn.nowNanos() - sinceNanos;
-        counters.answered(op != null && op.isWrite(), nanos);
-        counters.replied(length - FrameLimits.LENGTH_BYTES);
+        long nanos = context.nowNanos - sinceNanos;
+        context.counters.answered(op != null && op.isWrite(), nanos);
+        context.counters.replied(length - FrameLimits.LENGTH_BYTES);
         connection.latency.record(nanos);
         connection.lastLatencyNanos = nanos;
         connection.lastOp = op;
         connection.lastXid = xid;
         connection.lastZxid = zxid;
-        connection.lastResponseMillis = turn.nowNanos() / NANOS_PER_MILLI;
+        connection.lastResponseMillis = context.nowNanos / NANOS_PER_MILLI;
         sent(connection);
     }
 
     private void sent(ClientConnection connection) {
-        counters.sentCount++;
+        context.counters.sentCount++;
         connection.sentCount++;
-        turn.out().dirty(connection.channel);
+        context.out.dirty(connection.channel);
         long waiting = connection.channel.outboundBytes();
-        if (waiting > limits.outboundBytesHard()) {
-            counters.outboundOverflowCount++;
-            connections.end(connection, false, CloseReason.OUTBOUND_OVERFLOW);
-        } else if (waiting > limits.outboundBytesSoft()) {
-            connections.pause(connection, ClientConnection.PAUSED_OUTBOUND);
+        if (waiting > context.limits.outboundBytesHard()) {
+            context.counters.outboundOverflowCount++;
+            context.connections.end(connection, false, CloseReason.OUTBOUND_OVERFLOW);
+        } else if (waiting > context.limits.outboundBytesSoft()) {
+            context.connections.pause(connection, ClientConnection.PAUSED_OUTBOUND);
         }
     }
 }

@@ -4,11 +4,10 @@ import dev.baton.data.CreateMode;
 import dev.baton.data.ErrorCode;
 import dev.baton.server.auth.CheckedProof;
 import dev.baton.server.session.Session;
-import dev.baton.server.session.SessionTracker;
 import dev.baton.server.tree.ApplyResult;
-import dev.baton.server.tree.DataTree;
 import dev.baton.server.txn.TxnType;
 import dev.baton.server.verify.Verify;
+import dev.baton.server.zab.PeerMessage;
 import dev.baton.wire.op.Auth;
 import dev.baton.wire.op.CreateRequest;
 import dev.baton.wire.op.Multi;
@@ -16,6 +15,7 @@ import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpKind;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.op.OpSpec;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,46 +36,32 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class RequestPipeline {
-    private final ServerLimits limits;
-    private final TurnContext turn;
-    private final DataTree tree;
-    private final ClientConnections connections;
+    /** A sync that waits for the core, which confirms syncs in the order of their requests. */
+    private record PendingSync(PeerMessage.Request message, ClientConnection connection, QueuedRequest request) {}
+
+    private final ServerContext context;
     private final ReplyWriter replies;
-    private final Consensus consensus;
     private final Proposer proposer;
     private final LocalSessions locals;
     private final WriteStages stages;
-    private final SessionTracker<ClientConnection> sessions;
     private final ClientAuthenticator authenticator;
-    private final ServerCounters counters;
     private final ReplySizeEstimator estimate;
+    private final ArrayDeque<PendingSync> syncs = new ArrayDeque<>();
 
     RequestPipeline(
-            ServerLimits limits,
-            TurnContext turn,
-            DataTree tree,
-            ClientConnections connections,
+            ServerContext context,
             ReplyWriter replies,
-            Consensus consensus,
             Proposer proposer,
             LocalSessions locals,
             WriteStages stages,
-            SessionTracker<ClientConnection> sessions,
-            ClientAuthenticator authenticator,
-            ServerCounters counters) {
-        this.limits = limits;
-        this.turn = turn;
-        this.tree = tree;
-        this.connections = connections;
+            ClientAuthenticator authenticator) {
+        this.context = context;
         this.replies = replies;
-        this.consensus = consensus;
         this.proposer = proposer;
         this.locals = locals;
         this.stages = stages;
-        this.sessions = sessions;
         this.authenticator = authenticator;
-        this.counters = counters;
-        this.estimate = new ReplySizeEstimator(tree);
+        this.estimate = new ReplySizeEstimator(context.tree);
     }
 
     /** Handles a decoded request. */
@@ -84,14 +70,14 @@ final class RequestPipeline {
         if (!accepts(connection, xid, request, request.op().code(), null)) {
             return;
         }
-        admit(connection, xid, request, turn.nowNanos());
+        admit(connection, xid, request, context.nowNanos);
     }
 
     /** Handles a frame that could not be decoded. */
     void malformed(ClientConnection connection, int xid, int type) {
         count(connection);
         if (accepts(connection, xid, null, type, null)) {
-            admitMalformed(connection, xid, type, turn.nowNanos());
+            admitMalformed(connection, xid, type, context.nowNanos);
         }
     }
 
@@ -103,13 +89,16 @@ final class RequestPipeline {
         }
     }
 
-    /** Handles the requests that arrived during the handshake, which is now complete. */
+    /** Handles the requests that arrived during the handshake, if that is now complete. */
     void admitDeferred(ClientConnection connection) {
+        if (connection.state != ClientConnection.State.READY || connection.queue.isEmpty()) {
+            return;
+        }
         List<QueuedRequest> deferred = new ArrayList<>(connection.queue);
         while (!connection.queue.isEmpty()) {
             connection.dequeue();
         }
-        connections.addInFlight(-deferred.size());
+        context.connections.addInFlight(-deferred.size());
         for (QueuedRequest request : deferred) {
             if (connection.ended() || connection.finishing) {
                 return;
@@ -127,8 +116,8 @@ final class RequestPipeline {
 
     /** Continues after the client has taken bytes. */
     void drained(ClientConnection connection) {
-        if (connection.channel.outboundBytes() <= limits.outboundBytesLow()) {
-            connections.resume(connection, ClientConnection.PAUSED_OUTBOUND);
+        if (connection.channel.outboundBytes() <= context.limits.outboundBytesLow()) {
+            context.connections.resume(connection, ClientConnection.PAUSED_OUTBOUND);
         }
         processQueue(connection);
     }
@@ -163,23 +152,30 @@ final class RequestPipeline {
         stages.answered(connection.sessionId(), request, write, zxid);
         if (result.type() == TxnType.ERROR && result.err() == ErrorCode.SESSION_MOVED.code()) {
             // The session has moved to another connection. The client here must not take this error for a reply.
-            connections.end(connection, false, CloseReason.SESSION_MOVED);
+            context.connections.end(connection, false, CloseReason.SESSION_MOVED);
             return;
         }
         replies.write(connection, request, op, result, zxid);
-        AuditedWrites.report(turn.out(), connection.sessionId(), request, result);
+        AuditedWrites.report(context.out, connection.sessionId(), request, result);
         if (op == OpCode.CLOSE_SESSION) {
-            connections.end(connection, true, CloseReason.SESSION_CLOSED);
+            context.connections.end(connection, true, CloseReason.SESSION_CLOSED);
         }
         processQueue(connection);
     }
 
-    /** Replies to a sync, since everything that it waited for is applied. */
-    void confirmed(ClientConnection connection, QueuedRequest sync) {
-        sync.confirmed = true;
-        if (!connection.ended()) {
-            processQueue(connection);
+    /** Replies to the oldest sync, since everything that it waited for is applied. */
+    void confirmed(PeerMessage.Request message) {
+        PendingSync sync = syncs.remove();
+        Verify.that(sync.message().equals(message), "syncs are confirmed in the order of their requests");
+        sync.request().confirmed = true;
+        if (!sync.connection().ended()) {
+            processQueue(sync.connection());
         }
+    }
+
+    /** Drops the waiting syncs when service ends. */
+    void clear() {
+        syncs.clear();
     }
 
     /** Continues with writes that waited for room among the proposals. */
@@ -194,7 +190,7 @@ final class RequestPipeline {
 
     private void count(ClientConnection connection) {
         connection.receivedCount++;
-        counters.receivedCount++;
+        context.counters.receivedCount++;
     }
 
     /** Returns whether the server must handle a frame now. */
@@ -204,13 +200,13 @@ final class RequestPipeline {
             case READY -> !connection.finishing && isHeard(connection);
             case CONNECTING -> {
                 QueuedRequest deferred = new QueuedRequest(
-                        QueuedRequest.Kind.DEFERRED, xid, turn.nowNanos(), connection.identities, request, type);
+                        QueuedRequest.Kind.DEFERRED, xid, context.nowNanos, connection.identities, request, type);
                 deferred.proof = proof;
                 enqueue(connection, deferred);
                 yield false;
             }
             case OPENED -> {
-                connections.end(connection, false, CloseReason.PROTOCOL_VIOLATION);
+                context.connections.end(connection, false, CloseReason.PROTOCOL_VIOLATION);
                 yield false;
             }
             case ENDED -> false;
@@ -224,7 +220,7 @@ final class RequestPipeline {
             // The connection ends before any reply.
             return false;
         }
-        sessions.touch(session, turn.nowNanos());
+        context.sessions.touch(session, context.nowNanos);
         return true;
     }
 
@@ -237,7 +233,7 @@ final class RequestPipeline {
             admitMalformed(connection, xid, spec.code(), sinceNanos);
             return;
         }
-        if (consensus.isReadOnly() && (spec.kind() == OpKind.WRITE || spec.kind() == OpKind.SYNC)) {
+        if (context.isReadOnly() && (spec.kind() == OpKind.WRITE || spec.kind() == OpKind.SYNC)) {
             admitWithoutLeader(connection, xid, request, sinceNanos);
             return;
         }
@@ -276,9 +272,9 @@ final class RequestPipeline {
     private void admitSync(ClientConnection connection, int xid, OpRequest request, long sinceNanos) {
         QueuedRequest pending = pending(QueuedRequest.Kind.SYNC, connection, xid, request, sinceNanos);
         enqueue(connection, pending);
-        if (consensus.confirm(connection, pending)) {
-            confirmed(connection, pending);
-        }
+        PeerMessage.Request message = Proposer.messageOf(connection.sessionId(), xid, request, pending.who.ids());
+        syncs.add(new PendingSync(message, connection, pending));
+        context.zab.sync(message);
     }
 
     private void admitWrite(ClientConnection connection, int xid, OpRequest request, long sinceNanos) {
@@ -296,7 +292,7 @@ final class RequestPipeline {
 
     private void admitWithoutLeader(ClientConnection connection, int xid, OpRequest request, long sinceNanos) {
         boolean ownEnd =
-                request.op() == OpCode.CLOSE_SESSION && !tree.sessions().contains(connection.sessionId());
+                request.op() == OpCode.CLOSE_SESSION && !context.tree.sessions().contains(connection.sessionId());
         QueuedRequest pending = new QueuedRequest(
                 QueuedRequest.Kind.REFUSED,
                 xid,
@@ -338,7 +334,7 @@ final class RequestPipeline {
         while (connection.unproposedCount > 0 && proposer.proposeWaiting(connection)) {
             sendReadyReplies(connection);
         }
-        if (connection.queue.size() <= limits.inFlightLow()) {
+        if (connection.queue.size() <= context.limits.inFlightLow()) {
             resumeReading(connection, ClientConnection.PAUSED_IN_FLIGHT);
         }
     }
@@ -371,19 +367,20 @@ final class RequestPipeline {
                 replies.header(
                         connection,
                         head.xid,
-                        tree.lastZxid(),
+                        context.tree.lastZxid(),
                         ErrorCode.MARSHALLING_ERROR.code(),
                         OpCode.of(head.type),
                         head.sinceNanos);
             case REFUSED -> {
-                replies.header(connection, head.xid, tree.lastZxid(), head.err, OpCode.of(head.type), head.sinceNanos);
+                replies.header(
+                        connection, head.xid, context.tree.lastZxid(), head.err, OpCode.of(head.type), head.sinceNanos);
                 if (head.err == 0) {
                     locals.close(Verify.notNull(connection.session, "an end without a session"));
                 }
             }
             case UNIMPLEMENTED -> {
                 replies.header(connection, head.xid, -1, ErrorCode.UNIMPLEMENTED.code(), null, head.sinceNanos);
-                connections.end(connection, true, CloseReason.UNIMPLEMENTED);
+                context.connections.end(connection, true, CloseReason.UNIMPLEMENTED);
             }
             case WRITE, DEFERRED -> Verify.that(false, "not to be answered from the queue: " + head.kind);
         }
@@ -392,8 +389,8 @@ final class RequestPipeline {
     /** Ends a pause that the server caused. The client's silence during the pause does not count. */
     private void resumeReading(ClientConnection connection, int reason) {
         Session<ClientConnection> session = connection.session;
-        if (connections.resume(connection, reason) && session != null) {
-            sessions.touch(session, turn.nowNanos());
+        if (context.connections.resume(connection, reason) && session != null) {
+            context.sessions.touch(session, context.nowNanos);
         }
     }
 
@@ -404,15 +401,15 @@ final class RequestPipeline {
 
     private void enqueue(ClientConnection connection, QueuedRequest request) {
         connection.enqueue(request);
-        connections.addInFlight(1);
-        if (connection.queue.size() >= limits.inFlightMax()) {
-            connections.pause(connection, ClientConnection.PAUSED_IN_FLIGHT);
+        context.connections.addInFlight(1);
+        if (connection.queue.size() >= context.limits.inFlightMax()) {
+            context.connections.pause(connection, ClientConnection.PAUSED_IN_FLIGHT);
         }
     }
 
     private void dequeue(ClientConnection connection) {
         connection.dequeue();
-        connections.addInFlight(-1);
+        context.connections.addInFlight(-1);
     }
 
     /**

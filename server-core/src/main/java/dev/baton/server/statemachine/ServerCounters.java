@@ -1,11 +1,16 @@
 package dev.baton.server.statemachine;
 
 import dev.baton.data.WatchEventType;
+import dev.baton.server.tree.DataTree;
+import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.Map;
 
 /** Counters that the server's thread maintains. */
 final class ServerCounters {
+    private static final int DIGESTS_MAX = 1_024;
+    private static final int DIGEST_INTERVAL_MASK = 127;
+
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     long readCount;
@@ -36,6 +41,7 @@ final class ServerCounters {
     long receivedCount;
 
     long sentCount;
+    final ArrayDeque<ServerView.ZxidDigest> digests = new ArrayDeque<>();
     final LatencyMeter latency = new LatencyMeter();
     final SizeMeter replySizes = new SizeMeter();
     final DurationSummary readMillis = new DurationSummary();
@@ -175,6 +181,16 @@ final class ServerCounters {
         ServerView.Latency view() {
             double avgMillis = count == 0 ? 0 : (double) sumNanos / count / NANOS_PER_MILLI;
             return new ServerView.Latency(minNanos / NANOS_PER_MILLI, avgMillis, maxNanos / NANOS_PER_MILLI);
+        }
+    }
+
+    /** Records the digest of every 128th state of the tree. */
+    void applied(long zxid, DataTree tree) {
+        if ((zxid & DIGEST_INTERVAL_MASK) == 0) {
+            if (digests.size() == DIGESTS_MAX) {
+                digests.remove();
+            }
+            digests.add(new ServerView.ZxidDigest(zxid, tree.digest()));
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.baton.server.statemachine;
 
+import dev.baton.server.zab.Severity;
 import dev.baton.server.zab.TransitionReason;
-import dev.baton.server.zab.ZabOutput;
 import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.sync.SyncPlan;
@@ -253,5 +253,5 @@ public interface ServerEvents {
     default void requestFailed(long sessionId, RuntimeException cause) {}
 
     /** Something unusual has happened in the protocol between members. */
-    default void ensembleProblem(ZabOutput.Trace.Severity severity, String text) {}
+    default void ensembleProblem(Severity severity, String text) {}
 }

@@ -1,6 +1,8 @@
 package dev.baton.server.statemachine;
 
-import dev.baton.server.storage.StorageOp;
+import dev.baton.server.zab.Ready;
+import dev.baton.server.zab.RoleChange;
+import dev.baton.server.zab.Severity;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -8,29 +10,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outputs of one turn. The driver executes them and then calls {@link #clear()}. A driver uses one outbox per
- * server.
+ * All work that a turn leaves for the driver. It extends {@link Ready} by the channels of clients and by the events for
+ * operators. The driver does the work, and then calls {@link #clear()}.
  *
- * <p>The driver first submits the storage operations in order, and then flushes the channels. No frame in a channel
- * depends on a storage operation of the same turn, since the server replies to writes only after
- * {@link ServerInput.Persisted}.
+ * <p>No frame in a channel depends on a storage operation of the same turn. The server replies to a write only
+ * after its commit.
  */
-public final class ServerOutbox {
-    private final List<StorageOp> storageOps = new ArrayList<>();
+public final class ServerOutbox extends Ready {
     private final List<ClientChannel> dirtyChannels = new ArrayList<>();
     private final List<ClientClose> closes = new ArrayList<>();
     private final List<ClientChannel> pauses = new ArrayList<>();
     private final List<ClientChannel> resumes = new ArrayList<>();
-    private final List<PeerCommand> peerCommands = new ArrayList<>();
     private final List<Consumer<ServerEvents>> events = new ArrayList<>();
-    private final List<EnsembleConfigChange> ensembleChanges = new ArrayList<>();
     private boolean audited;
-    private @Nullable Halt halt;
-
-    /** Returns the storage operations, in the order in which the driver must submit them. */
-    public List<StorageOp> storageOps() {
-        return Collections.unmodifiableList(storageOps);
-    }
+    private @Nullable String haltReason;
 
     /** Returns the channels whose writers contain frames, each once. */
     public List<ClientChannel> dirtyChannels() {
@@ -58,32 +51,14 @@ public final class ServerOutbox {
         return Collections.unmodifiableList(resumes);
     }
 
-    /**
-     * Returns the commands for connections to other members, in order. The driver executes them after it has submitted
-     * the storage operations.
-     */
-    public List<PeerCommand> peerCommands() {
-        return Collections.unmodifiableList(peerCommands);
-    }
-
-    /**
-     * Returns the changes of the ensemble's configuration, in order. The driver must apply them before
-     * {@link #peerCommands()}, since commands may name members that only the new configuration has.
-     */
-    public List<EnsembleConfigChange> ensembleChanges() {
-        return Collections.unmodifiableList(ensembleChanges);
-    }
-
     /** Returns the events of this turn. The driver passes each of them to the listeners, after all other outputs. */
     public List<Consumer<ServerEvents>> events() {
         return Collections.unmodifiableList(events);
     }
 
-    /**
-     * Returns the halt of the server, or null. The other outputs are still valid, but the driver must log nothing more.
-     */
-    public @Nullable Halt halt() {
-        return halt;
+    /** Returns why the driver must stop the server after this work, or null if the server continues. */
+    public @Nullable String haltReason() {
+        return haltReason;
     }
 
     /** Makes the server report each write of a client by {@link ServerEvents#writeAudited}. */
@@ -95,22 +70,21 @@ public final class ServerOutbox {
         return audited;
     }
 
-    /** Returns whether there is nothing to do. */
+    @Override
     public boolean isEmpty() {
-        return storageOps.isEmpty()
+        return super.isEmpty()
                 && dirtyChannels.isEmpty()
                 && closes.isEmpty()
                 && pauses.isEmpty()
                 && resumes.isEmpty()
-                && peerCommands.isEmpty()
                 && events.isEmpty()
-                && ensembleChanges.isEmpty()
-                && halt == null;
+                && haltReason == null;
     }
 
     /** Removes all outputs except the frames in the channels, which the driver clears. */
+    @Override
     public void clear() {
-        storageOps.clear();
+        super.clear();
         for (ClientChannel channel : dirtyChannels) {
             channel.dirty = false;
         }
@@ -118,14 +92,8 @@ public final class ServerOutbox {
         closes.clear();
         pauses.clear();
         resumes.clear();
-        peerCommands.clear();
         events.clear();
-        ensembleChanges.clear();
-        halt = null;
-    }
-
-    void submit(StorageOp op) {
-        storageOps.add(op);
+        haltReason = null;
     }
 
     void dirty(ClientChannel channel) {
@@ -147,21 +115,26 @@ public final class ServerOutbox {
         resumes.add(channel);
     }
 
-    void peer(PeerCommand command) {
-        peerCommands.add(command);
-    }
-
-    void configure(EnsembleConfigChange change) {
-        ensembleChanges.add(change);
-    }
-
     void report(Consumer<ServerEvents> event) {
         events.add(event);
     }
 
-    void halt(String reason, @Nullable Throwable cause) {
-        if (halt == null) {
-            halt = new Halt(reason, cause);
-        }
+    void halt(String reason) {
+        haltReason = reason;
+    }
+
+    @Override
+    protected void reportRole(RoleChange next) {
+        report(listener -> listener.roleChanged(next.role(), next.phase(), next.leader(), next.epoch(), next.reason()));
+    }
+
+    @Override
+    protected void reportProblem(Severity severity, String text) {
+        report(listener -> listener.ensembleProblem(severity, text));
+    }
+
+    @Override
+    protected void reportLeaderMove(long to, @Nullable String problem) {
+        report(listener -> listener.leaderMoveEnded(to, problem));
     }
 }

@@ -2,13 +2,20 @@ package dev.baton.server.statemachine;
 
 import dev.baton.data.AclId;
 import dev.baton.data.WatchEventType;
+import dev.baton.server.auth.Identities;
 import dev.baton.server.auth.IpAddress;
+import dev.baton.server.tree.DataTree;
+import dev.baton.server.watch.WatchManager;
+import dev.baton.server.zab.ZabMachine;
 import dev.baton.server.zab.ZabPhase;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * caller must use the server's thread, between turns or within one. Some queries take time in proportion to what they
  * list; their descriptions say so.
  */
-public interface ServerView {
+public final class ServerView {
     /**
      * Latency of requests from arrival to reply.
      *
@@ -24,7 +31,7 @@ public interface ServerView {
      * @param avgMillis mean
      * @param maxMillis largest
      */
-    record Latency(long minMillis, double avgMillis, long maxMillis) {}
+    public record Latency(long minMillis, double avgMillis, long maxMillis) {}
 
     /**
      * The statistics of the whole server.
@@ -36,7 +43,7 @@ public interface ServerView {
      * @param proposalBytes sizes of the proposals
      * @param replyBytes sizes of the replies since the last reset
      */
-    record ServerStats(
+    public record ServerStats(
             long lastZxid,
             long uptimeMillis,
             int nodeCount,
@@ -59,7 +66,7 @@ public interface ServerView {
      *
      * @param p50 the duration that half of them do not exceed; the other percentiles accordingly
      */
-    record Summary(long count, long sum, long min, long max, long p50, long p90, long p95, long p99, long p999) {
+    public record Summary(long count, long sum, long min, long max, long p50, long p90, long p95, long p99, long p999) {
         public static final Summary NONE = new Summary(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
         /** Returns the summary of a single value. */
@@ -83,7 +90,7 @@ public interface ServerView {
      * @param snapshot from the beginning of a snapshot to its publication
      * @param watchers the number of watchers that received an event, by the type of the event
      */
-    record Summaries(
+    public record Summaries(
             Summary read,
             Summary update,
             Summary propagation,
@@ -101,7 +108,7 @@ public interface ServerView {
      * @param log until the disk of this member had it
      * @param quorum until a quorum had it and this member applied it
      */
-    record StageTimes(Summary queue, Summary leader, Summary log, Summary quorum) {}
+    public record StageTimes(Summary queue, Summary leader, Summary log, Summary quorum) {}
 
     /**
      * Describes this member within its ensemble. Totals count from its start.
@@ -116,7 +123,7 @@ public interface ServerView {
      * @param logSyncCount learners that this leader brought up to date by parts of the log
      * @param times how long this member took for the steps of the protocol
      */
-    record MemberStats(
+    public record MemberStats(
             int voterCount,
             int syncedNonVoterCount,
             int syncedObserverCount,
@@ -143,7 +150,7 @@ public interface ServerView {
      * @param proposal from the proposal of a transaction to its arrival at this follower, by the wall clocks of both
      * @param acks on the leader: from a proposal to its acknowledgement, by the number of the voter
      */
-    record MemberTimes(
+    public record MemberTimes(
             Summary election,
             Summary unavailable,
             Summary leaderUnavailable,
@@ -171,7 +178,7 @@ public interface ServerView {
      * @param lagMillis on the leader: time since the member owes an acknowledgement; else 0
      * @param lastProblem the last problem since the start, also if it has ended; null if there was none
      */
-    record MemberStatus(
+    public record MemberStatus(
             long id,
             String address,
             boolean voter,
@@ -196,7 +203,7 @@ public interface ServerView {
      * @param ensembleUncheckedCount auth packets of the scheme {@code ensemble} that the server had no name to compare
      *     with, or that had none
      */
-    record Counters(
+    public record Counters(
             long readCount,
             long writeCount,
             long failedWriteCount,
@@ -221,10 +228,10 @@ public interface ServerView {
             long ensembleUncheckedCount) {}
 
     /** The last, smallest and largest of a series of sizes in bytes; -1 before the first. */
-    record Sizes(long last, long min, long max) {}
+    public record Sizes(long last, long min, long max) {}
 
     /** The role of a server. */
-    enum Mode {
+    public enum Mode {
         STANDALONE,
         LEADER,
         FOLLOWER,
@@ -248,7 +255,7 @@ public interface ServerView {
      * @param quorum whether this leader serves a quorum; always true for other servers with clients
      * @param neededVoters members without which no leader can be elected, because others have lost data
      */
-    record EnsembleStats(
+    public record EnsembleStats(
             Mode mode,
             ZabPhase phase,
             long leader,
@@ -271,7 +278,7 @@ public interface ServerView {
      * @param lastOperation short name of the last operation answered, or "NA"
      * @param sessionId 0 before the handshake
      */
-    record ConnectionStats(
+    public record ConnectionStats(
             ClientChannel channel,
             int queuedCount,
             long receivedCount,
@@ -287,32 +294,83 @@ public interface ServerView {
             Latency latency) {}
 
     /** The sessions that expire at the same time if their clients stay silent. Sorted by id. */
-    record ExpiryBucket(long expiresAtMillis, List<Long> sessionIds) {}
+    public record ExpiryBucket(long expiresAtMillis, List<Long> sessionIds) {}
 
     /** The ephemeral znodes of a session, sorted. */
-    record SessionEphemerals(long sessionId, List<String> paths) {}
+    public record SessionEphemerals(long sessionId, List<String> paths) {}
 
     /** The number of data watches, including persistent ones, as {@code wchs} counts them. */
-    record WatchSummary(int connectionCount, int pathCount, int watchCount) {}
+    public record WatchSummary(int connectionCount, int pathCount, int watchCount) {}
 
     /** The sessions that watch a path, sorted. */
-    record PathWatchers(String path, List<Long> sessionIds) {}
+    public record PathWatchers(String path, List<Long> sessionIds) {}
 
     /** The paths that a session watches, sorted. */
-    record SessionWatches(long sessionId, List<String> paths) {}
+    public record SessionWatches(long sessionId, List<String> paths) {}
 
     /** The digest of the tree at a zxid. */
-    record ZxidDigest(long zxid, long digest) {}
+    public record ZxidDigest(long zxid, long digest) {}
 
-    ServerStats serverStats();
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
-    EnsembleStats ensemble();
+    private final ServerContext context;
+    private final ClientService service;
+    private final MemberMonitor monitor;
+    private final ZabMachine zab;
+    private final DataTree tree;
+    private final ServerCounters counters;
+
+    ServerView(ServerContext context, ClientService service, MemberMonitor monitor) {
+        this.context = context;
+        this.service = service;
+        this.monitor = monitor;
+        this.zab = context.zab;
+        this.tree = context.tree;
+        this.counters = context.counters;
+    }
+
+    public ServerStats serverStats() {
+        return new ServerStats(
+                tree.lastZxid(),
+                context.uptimeMillis(),
+                tree.nodeCount(),
+                tree.ephemeralCount(),
+                tree.dataSizeBytes(),
+                service.watches.count(),
+                context.connections.count(),
+                context.sessions.count(),
+                context.sessions.localCount(),
+                context.connections.inFlightCount(),
+                counters.receivedCount,
+                counters.sentCount,
+                counters.latency.view(),
+                counters.view(),
+                counters.proposalSizes.view(),
+                counters.replySizes.view());
+    }
+
+    public EnsembleStats ensemble() {
+        return new EnsembleStats(
+                context.mode,
+                context.role.phase(),
+                zab.isStandalone() ? zab.self() : context.role.leader(),
+                zab.currentEpoch(),
+                zab.followerCount(),
+                zab.syncedFollowerCount(),
+                zab.observerCount(),
+                zab.committedZxid(),
+                context.mode != Mode.LEADER
+                        || zab.isQuorumSynced(zab.membership().quorum()),
+                zab.neededVoters());
+    }
 
     /**
      * Returns the members of the ensemble in force, in the form of the znode {@code /zookeeper/config}. The text is empty
      * for a standalone server.
      */
-    String configuration();
+    public String configuration() {
+        return zab.isStandalone() ? "" : zab.membership().text();
+    }
 
     /**
      * Returns the data tree for an operator.
@@ -323,56 +381,132 @@ public interface ServerView {
      * @param proof the content of that packet, for example {@code user:password}
      * @return null if the scheme does not exist or the proof is not valid for it
      */
-    @Nullable
-    OperatorTree tree(IpAddress address, List<AclId> proved, String scheme, byte[] proof);
+    public @Nullable OperatorTree tree(IpAddress address, List<AclId> proved, String scheme, byte[] proof) {
+        Identities who = service.authenticator.initial(address, proved);
+        if (!scheme.isEmpty()) {
+            who = service.authenticator.authenticate(who, scheme, proof);
+        }
+        return who == null ? null : new OperatorTree(tree, service.access, who);
+    }
 
     /** Returns the figures of a member of an ensemble. All are 0 for a standalone server. */
-    MemberStats member();
+    public MemberStats member() {
+        return zab.isStandalone() ? MemberStats.NONE : context.memberCounters.view(zab, context.nowNanos);
+    }
 
     /** Returns the other members of the ensemble, by their numbers. A standalone server has none. */
-    List<MemberStatus> members();
+    public List<MemberStatus> members() {
+        return monitor.view();
+    }
 
     /** Returns why this server cannot move the leadership to another member now, or null if it can. */
-    @Nullable
-    String moveRefusal(long member);
+    public @Nullable String moveRefusal(long member) {
+        return zab.moveRefusal(member);
+    }
 
     /** Returns the follower that can take over the leadership with the least delay, or -1 if there is none. */
-    long bestFollower();
+    public long bestFollower() {
+        return zab.bestFollower();
+    }
 
-    Summaries summaries();
+    public Summaries summaries() {
+        return counters.summaries();
+    }
 
-    StageTimes writeStages();
+    public StageTimes writeStages() {
+        return service.stages.times();
+    }
 
     /** Returns all connections in the order in which they were opened. Takes time in proportion to their number. */
-    List<ConnectionStats> connections();
+    public List<ConnectionStats> connections() {
+        List<ConnectionStats> all = new ArrayList<>(context.connections.count());
+        for (ClientConnection connection : context.connections.all()) {
+            all.add(new ConnectionStats(
+                    connection.channel,
+                    connection.queue.size(),
+                    connection.receivedCount,
+                    connection.sentCount,
+                    connection.sessionId(),
+                    OpAbbreviations.of(connection.lastOp),
+                    connection.establishedMillis,
+                    connection.session == null ? 0 : connection.session.timeoutMillis(),
+                    connection.lastXid,
+                    connection.lastZxid,
+                    connection.lastResponseMillis,
+                    connection.lastLatencyNanos / NANOS_PER_MILLI,
+                    connection.latency.view()));
+        }
+        return all;
+    }
 
     /** Returns all sessions by expiry, earliest first. Takes time in proportion to their number. */
-    List<ExpiryBucket> sessions();
+    public List<ExpiryBucket> sessions() {
+        return service.expirer.buckets();
+    }
 
     /** Returns the ephemeral znodes, sorted by session. Takes time in proportion to their number. */
-    List<SessionEphemerals> ephemerals();
+    public List<SessionEphemerals> ephemerals() {
+        List<SessionEphemerals> all = new ArrayList<>();
+        for (long owner : new TreeSet<>(tree.ephemeralOwners())) {
+            List<String> paths = new ArrayList<>(tree.ephemeralsOf(owner));
+            paths.sort(null);
+            all.add(new SessionEphemerals(owner, paths));
+        }
+        return all;
+    }
 
-    WatchSummary watchSummary();
+    public WatchSummary watchSummary() {
+        WatchManager.Extent extent = service.watches.dataExtent();
+        return new WatchSummary(extent.watcherCount(), extent.pathCount(), service.watches.dataCount());
+    }
 
     /** Returns the watches, sorted by path. Takes time in proportion to their number. */
-    List<PathWatchers> watchesByPath();
+    public List<PathWatchers> watchesByPath() {
+        List<PathWatchers> all = new ArrayList<>();
+        service.watches.sessionsByPath().forEach((path, ids) -> all.add(new PathWatchers(path, List.copyOf(ids))));
+        return all;
+    }
 
     /** Returns the watches, sorted by session. Takes time in proportion to their number. */
-    List<SessionWatches> watchesBySession();
+    public List<SessionWatches> watchesBySession() {
+        Map<Long, List<String>> bySession = new TreeMap<>();
+        service.watches.sessionsByPath().forEach((path, ids) -> {
+            for (long id : ids) {
+                bySession.computeIfAbsent(id, key -> new ArrayList<>()).add(path);
+            }
+        });
+        List<SessionWatches> all = new ArrayList<>(bySession.size());
+        bySession.forEach((id, paths) -> all.add(new SessionWatches(id, paths)));
+        return all;
+    }
 
     /** Returns the digest of the present state. */
-    ZxidDigest digest();
+    public ZxidDigest digest() {
+        return new ZxidDigest(tree.lastZxid(), tree.digest());
+    }
 
     /** Returns the digests of past states, at most 1024, oldest first. */
-    List<ZxidDigest> digests();
+    public List<ZxidDigest> digests() {
+        return List.copyOf(counters.digests);
+    }
 
     /** Returns the zxid of the last published snapshot, or null if none was published since the start. */
-    @Nullable
-    Long lastSnapshotZxid();
+    public @Nullable Long lastSnapshotZxid() {
+        return service.snapshots.lastZxid();
+    }
 
     /** Resets the latency and packet counters of the server, and all summaries. */
-    void resetServerStats();
+    public void resetServerStats() {
+        counters.resetServerStats();
+        context.memberCounters.resetDurations();
+    }
 
     /** Resets the latency and packet counters of all connections. */
-    void resetConnectionStats();
+    public void resetConnectionStats() {
+        for (ClientConnection connection : context.connections.all()) {
+            connection.receivedCount = 0;
+            connection.sentCount = 0;
+            connection.latency.reset();
+        }
+    }
 }

@@ -2,7 +2,6 @@ package dev.baton.server.statemachine;
 
 import dev.baton.server.prepare.TxnPreparer;
 import dev.baton.server.session.Session;
-import dev.baton.server.session.SessionTracker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -15,15 +14,10 @@ import java.util.TreeSet;
 final class SessionExpirer {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    private final SessionPolicy policy;
-    private final TurnContext turn;
-    private final Consensus consensus;
-    private final ClientConnections connections;
+    private final ServerContext context;
     private final Proposer proposer;
     private final TxnPreparer preparer;
-    private final SessionTracker<ClientConnection> sessions;
     private final LocalSessions locals;
-    private final ServerCounters counters;
 
     /**
      * The deadline that the server noticed too late. Until {@link #graceEndNanos}, no session expires because of it.
@@ -32,25 +26,11 @@ final class SessionExpirer {
 
     private long graceEndNanos = Long.MIN_VALUE;
 
-    SessionExpirer(
-            SessionPolicy policy,
-            TurnContext turn,
-            Consensus consensus,
-            ClientConnections connections,
-            Proposer proposer,
-            TxnPreparer preparer,
-            SessionTracker<ClientConnection> sessions,
-            LocalSessions locals,
-            ServerCounters counters) {
-        this.policy = policy;
-        this.turn = turn;
-        this.consensus = consensus;
-        this.connections = connections;
+    SessionExpirer(ServerContext context, Proposer proposer, TxnPreparer preparer, LocalSessions locals) {
+        this.context = context;
         this.proposer = proposer;
         this.preparer = preparer;
-        this.sessions = sessions;
         this.locals = locals;
-        this.counters = counters;
     }
 
     /**
@@ -58,22 +38,22 @@ final class SessionExpirer {
      * was paused, and clients may have sent messages meanwhile. The server then first waits until it has read them.
      */
     void expireDue() {
-        if (!consensus.isServing()) {
+        if (!context.isServing()) {
             return;
         }
-        long due = sessions.nextDeadlineNanos();
-        long now = turn.nowNanos();
+        long due = context.sessions.nextDeadlineNanos();
+        long now = context.nowNanos;
         if (due <= now - lateNanos() && due != lateDeadlineNanos) {
             lateDeadlineNanos = due;
             graceEndNanos = now + graceNanos();
         }
         while (now >= graceEndNanos && hasRoom()) {
-            Session<ClientConnection> session = sessions.pollExpired(now);
+            Session<ClientConnection> session = context.sessions.pollExpired(now);
             if (session == null) {
                 return;
             }
             if (isHeldBack(session)) {
-                sessions.postpone(session, now);
+                context.sessions.postpone(session, now);
             } else {
                 expire(session);
             }
@@ -82,11 +62,11 @@ final class SessionExpirer {
 
     /** Ends a session if it exists and this server may end it. */
     void expire(long sessionId) {
-        Session<ClientConnection> session = sessions.find(sessionId);
+        Session<ClientConnection> session = context.sessions.find(sessionId);
         if (session == null || session.closing()) {
             return;
         }
-        if (session.local() || consensus.isLeading() && consensus.takesProposals()) {
+        if (session.local() || context.takesProposals()) {
             expire(session);
         }
     }
@@ -96,21 +76,22 @@ final class SessionExpirer {
      * proposals were applied.
      */
     long nextDeadlineNanos() {
-        return consensus.isServing() && hasRoom()
-                ? Math.max(graceEndNanos, sessions.nextDeadlineNanos())
+        return context.isServing() && hasRoom()
+                ? Math.max(graceEndNanos, context.sessions.nextDeadlineNanos())
                 : Long.MAX_VALUE;
     }
 
     /** Returns whether there is room for a proposal. A learner needs none, since it ends only local sessions. */
     private boolean hasRoom() {
-        return !consensus.isLeading() || !proposer.isFull();
+        return !context.isLeading() || !proposer.isFull();
     }
 
     /** Returns all sessions that this server knows, by the time at which they expire if their clients stay silent. */
     List<ServerView.ExpiryBucket> buckets() {
         TreeMap<Long, TreeSet<Long>> byDeadline = new TreeMap<>();
-        for (Session<ClientConnection> session : sessions.all()) {
-            long millis = turn.wallMillis() + (sessions.deadlineNanos(session) - turn.nowNanos()) / NANOS_PER_MILLI;
+        for (Session<ClientConnection> session : context.sessions.all()) {
+            long millis =
+                    context.wallMillis + (context.sessions.deadlineNanos(session) - context.nowNanos) / NANOS_PER_MILLI;
             byDeadline.computeIfAbsent(millis, key -> new TreeSet<>()).add(session.id());
         }
         List<ServerView.ExpiryBucket> buckets = new ArrayList<>(byDeadline.size());
@@ -119,11 +100,11 @@ final class SessionExpirer {
     }
 
     private long lateNanos() {
-        return policy.tickMillis() * NANOS_PER_MILLI / 2;
+        return context.config.sessions().tickMillis() * NANOS_PER_MILLI / 2;
     }
 
     private long graceNanos() {
-        return policy.tickMillis() * NANOS_PER_MILLI / 8;
+        return context.config.sessions().tickMillis() * NANOS_PER_MILLI / 8;
     }
 
     private static boolean isHeldBack(Session<ClientConnection> session) {
@@ -132,11 +113,11 @@ final class SessionExpirer {
     }
 
     private void expire(Session<ClientConnection> session) {
-        if (!session.local() && !consensus.isLeading()) {
+        if (!session.local() && !context.isLeading()) {
             forgetMoved(session);
             return;
         }
-        counters.expiredSessionCount++;
+        context.counters.expiredSessionCount++;
         if (session.local()) {
             locals.expire(session);
             return;
@@ -151,9 +132,9 @@ final class SessionExpirer {
      */
     private void forgetMoved(Session<ClientConnection> session) {
         ClientConnection connection = session.connection();
-        sessions.remove(session);
+        context.sessions.remove(session);
         if (connection != null) {
-            connections.end(connection, false, CloseReason.SESSION_MOVED);
+            context.connections.end(connection, false, CloseReason.SESSION_MOVED);
         }
     }
 }

@@ -1,10 +1,8 @@
 package dev.baton.server.statemachine;
 
-import dev.baton.server.session.ClosedSessions;
 import dev.baton.server.session.Session;
 import dev.baton.server.session.SessionIds;
 import dev.baton.server.session.SessionTracker;
-import dev.baton.server.tree.DataTree;
 import dev.baton.server.txn.CloseSessionTxn;
 import dev.baton.server.txn.CreateSessionTxn;
 import dev.baton.server.txn.TxnEntry;
@@ -34,16 +32,9 @@ final class SessionManager {
     /** A handshake that arrived while the leadership moved. */
     private record DelayedHandshake(ClientConnection connection, ConnectRequest request) {}
 
-    private final ServerConfig config;
-    private final TurnContext turn;
-    private final DataTree tree;
-    private final Consensus consensus;
-    private final ClientConnections connections;
+    private final ServerContext context;
     private final ReplyWriter replies;
     private final Proposer proposer;
-    private final SessionTracker<ClientConnection> sessions;
-    private final ClosedSessions ended;
-    private final ServerCounters counters;
 
     private final ArrayDeque<PendingRevalidation> awaitingRevalidation = new ArrayDeque<>();
 
@@ -55,43 +46,28 @@ final class SessionManager {
 
     private @Nullable SessionIds ids;
 
-    SessionManager(
-            ServerConfig config,
-            TurnContext turn,
-            DataTree tree,
-            Consensus consensus,
-            ClientConnections connections,
-            ReplyWriter replies,
-            Proposer proposer,
-            SessionTracker<ClientConnection> sessions,
-            ClosedSessions ended,
-            ServerCounters counters) {
-        this.config = config;
-        this.turn = turn;
-        this.tree = tree;
-        this.consensus = consensus;
-        this.connections = connections;
+    SessionManager(ServerContext context, ReplyWriter replies, Proposer proposer) {
+        this.context = context;
         this.replies = replies;
         this.proposer = proposer;
-        this.sessions = sessions;
-        this.ended = ended;
-        this.counters = counters;
     }
 
     /** Reads the clock for session ids in the first turn. */
     void start() {
-        ids = new SessionIds(config.serverId(), turn.wallMillis());
+        ids = new SessionIds(context.config.serverId(), context.wallMillis);
     }
 
     /** Starts to lead. Clients of all existing sessions get a full timeout to return. */
     void beginLeading() {
-        sessions.reset(false);
-        tree.sessions().forEach((id, timeoutMillis) -> sessions.open(id, timeoutMillis, turn.nowNanos()));
+        context.sessions.reset(false);
+        context.tree
+                .sessions()
+                .forEach((id, timeoutMillis) -> context.sessions.open(id, timeoutMillis, context.nowNanos));
     }
 
     /** Starts to serve clients as a learner. */
     void beginLearning() {
-        sessions.reset(true);
+        context.sessions.reset(true);
     }
 
     /**
@@ -99,13 +75,13 @@ final class SessionManager {
      * end with read-only mode.
      */
     void beginReadOnly() {
-        sessions.reset(false);
+        context.sessions.reset(false);
     }
 
     /** Stops service. All connections have already ended. */
     void end() {
-        sessions.reset(false);
-        ended.clear();
+        context.sessions.reset(false);
+        context.closedSessions.clear();
         awaitingRevalidation.clear();
         delayedHandshakes.clear();
         awaitingRoom.clear();
@@ -114,14 +90,14 @@ final class SessionManager {
     /** Handles the first frame of a connection. */
     void connect(ClientConnection connection, ConnectRequest request) {
         connection.receivedCount++;
-        counters.receivedCount++;
+        context.counters.receivedCount++;
         if (connection.state != ClientConnection.State.OPENED) {
-            connections.end(connection, false, CloseReason.PROTOCOL_VIOLATION);
+            context.connections.end(connection, false, CloseReason.PROTOCOL_VIOLATION);
             return;
         }
-        counters.sessionRequestCount++;
-        connection.requestedNanos = turn.nowNanos();
-        if (consensus.isMoving()) {
+        context.counters.sessionRequestCount++;
+        connection.requestedNanos = context.nowNanos;
+        if (context.isMoving()) {
             connection.state = ClientConnection.State.CONNECTING;
             delayedHandshakes.add(new DelayedHandshake(connection, request));
         } else {
@@ -143,28 +119,28 @@ final class SessionManager {
 
     private void handshake(ClientConnection connection, ConnectRequest request) {
         if (!admits(request)) {
-            counters.notServedCount++;
-            connections.end(connection, false, CloseReason.NOT_SERVING);
+            context.counters.notServedCount++;
+            context.connections.end(connection, false, CloseReason.NOT_SERVING);
             return;
         }
-        if (request.lastZxidSeen() > tree.lastZxid()) {
-            connections.end(connection, false, CloseReason.ZXID_AHEAD);
+        if (request.lastZxidSeen() > context.tree.lastZxid()) {
+            context.connections.end(connection, false, CloseReason.ZXID_AHEAD);
             return;
         }
         connection.readOnlyFlag = request.readOnly();
-        connection.timeoutMillis = config.sessions().negotiate(request.timeoutMillis());
+        connection.timeoutMillis = context.config.sessions().negotiate(request.timeoutMillis());
         if (request.sessionId() == 0) {
             create(connection);
         } else {
-            counters.resumeRequestCount++;
+            context.counters.resumeRequestCount++;
             resume(connection, request);
         }
     }
 
     private boolean admits(ConnectRequest request) {
-        return consensus.isReadOnly()
+        return context.isReadOnly()
                 ? Boolean.TRUE.equals(request.readOnly())
-                : consensus.isServing() && (!consensus.isLeading() || consensus.takesProposals());
+                : context.isServing() && (!context.isLeading() || context.takesProposals());
     }
 
     /**
@@ -178,17 +154,17 @@ final class SessionManager {
             return;
         }
         int timeoutMillis = ((CreateSessionTxn) entry.txn()).timeoutMillis();
-        Session<ClientConnection> session = sessions.find(id);
+        Session<ClientConnection> session = context.sessions.find(id);
         if (session == null) {
-            session = sessions.open(id, timeoutMillis, turn.nowNanos());
+            session = context.sessions.open(id, timeoutMillis, context.nowNanos);
         } else if (session.closing()) {
-            connections.end(connection, false, CloseReason.SESSION_EXPIRED);
+            context.connections.end(connection, false, CloseReason.SESSION_EXPIRED);
             return;
         }
-        sessions.touch(session, turn.nowNanos());
+        context.sessions.touch(session, context.nowNanos);
         attach(connection, session);
-        counters.answered(true, turn.nowNanos() - connection.requestedNanos);
-        turn.out().report(events -> events.sessionOpened(id, timeoutMillis, connection.channel));
+        context.counters.answered(true, context.nowNanos - connection.requestedNanos);
+        context.out.report(events -> events.sessionOpened(id, timeoutMillis, connection.channel));
     }
 
     /**
@@ -199,47 +175,61 @@ final class SessionManager {
      */
     void closed(TxnEntry entry, @Nullable ClientConnection requester) {
         TxnHeader header = entry.header();
-        if (config.sessions().beginsLocal() && consensus.isLeading()) {
-            ended.add(header.clientId());
+        if (context.config.sessions().beginsLocal() && context.isLeading()) {
+            context.closedSessions.add(header.clientId());
         }
-        Session<ClientConnection> session = sessions.find(header.clientId());
+        Session<ClientConnection> session = context.sessions.find(header.clientId());
         if (session == null) {
             return;
         }
         ClientConnection connection = session.connection();
-        sessions.remove(session);
+        context.sessions.remove(session);
         if (connection != null && connection != requester) {
-            connections.end(connection, true, CloseReason.SESSION_EXPIRED);
+            context.connections.end(connection, true, CloseReason.SESSION_EXPIRED);
         }
         List<String> paths = ((CloseSessionTxn) entry.txn()).paths();
         boolean expired = requester == null && header.cxid() == 0;
         int ephemeralCount = paths == null ? 0 : paths.size();
         ClientChannel channel = connection == null ? null : connection.channel;
-        turn.out().report(events -> events.sessionEnded(session.id(), expired, ephemeralCount, entry.zxid(), channel));
+        context.out.report(events -> events.sessionEnded(session.id(), expired, ephemeralCount, entry.zxid(), channel));
     }
 
     /** Moves a session to the learner where its client has resumed it, if the session lives. */
     PeerMessage revalidate(long learner, PeerMessage.Revalidate message) {
-        counters.revalidationCount++;
-        Session<ClientConnection> session = sessions.find(message.sessionId());
+        context.counters.revalidationCount++;
+        Session<ClientConnection> session = context.sessions.find(message.sessionId());
         boolean valid = session != null && !session.closing() && !session.local();
         if (session != null && valid) {
             ClientConnection here = session.connection();
             if (here != null) {
-                connections.end(here, false, CloseReason.SESSION_MOVED);
+                context.connections.end(here, false, CloseReason.SESSION_MOVED);
             }
             session.setOwner(learner);
-            sessions.renegotiate(session, message.timeoutMillis(), turn.nowNanos());
+            context.sessions.renegotiate(session, message.timeoutMillis(), context.nowNanos);
         }
         return new PeerMessage.Revalidated(message.sessionId(), valid);
+    }
+
+    /** Returns the sessions whose clients have shown this learner since the last call that they live. */
+    List<SessionTouch> takeTouches() {
+        for (ClientConnection connection : context.connections.readingPaused()) {
+            // The client is silent because this member does not read its messages.
+            Session<ClientConnection> session = connection.session;
+            if (session != null) {
+                context.sessions.touch(session, context.nowNanos);
+            }
+        }
+        return context.sessions.takeTouched().stream()
+                .map(session -> new SessionTouch(session.id(), session.timeoutMillis()))
+                .toList();
     }
 
     /** Records the sessions whose clients a learner has heard. */
     void touched(List<SessionTouch> touches) {
         for (SessionTouch touch : touches) {
-            Session<ClientConnection> session = sessions.find(touch.sessionId());
+            Session<ClientConnection> session = context.sessions.find(touch.sessionId());
             if (session != null) {
-                sessions.touch(session, turn.nowNanos());
+                context.sessions.touch(session, context.nowNanos);
             }
         }
     }
@@ -259,9 +249,9 @@ final class SessionManager {
             refuse(connection, reply.sessionId(), false);
             return null;
         }
-        Session<ClientConnection> session = sessions.find(reply.sessionId());
+        Session<ClientConnection> session = context.sessions.find(reply.sessionId());
         if (session == null) {
-            session = sessions.open(reply.sessionId(), connection.timeoutMillis, turn.nowNanos());
+            session = context.sessions.open(reply.sessionId(), connection.timeoutMillis, context.nowNanos);
         }
         resumed(connection, session);
         return connection;
@@ -280,13 +270,13 @@ final class SessionManager {
 
     private void create(ClientConnection connection) {
         connection.state = ClientConnection.State.CONNECTING;
-        if (consensus.isReadOnly()) {
+        if (context.isReadOnly()) {
             long id = newId();
-            attach(connection, sessions.open(id, connection.timeoutMillis, turn.nowNanos()));
+            attach(connection, context.sessions.open(id, connection.timeoutMillis, context.nowNanos));
             reportOpened(id, connection);
-        } else if (config.sessions().beginsLocal()) {
+        } else if (context.config.sessions().beginsLocal()) {
             long id = newId();
-            attach(connection, sessions.openLocal(id, connection.timeoutMillis, turn.nowNanos()));
+            attach(connection, context.sessions.openLocal(id, connection.timeoutMillis, context.nowNanos));
             reportOpened(id, connection);
         } else {
             awaitingRoom.add(connection);
@@ -306,8 +296,10 @@ final class SessionManager {
 
     private void begin(ClientConnection connection) {
         long id = newId();
-        if (consensus.isLeading()) {
-            sessions.open(id, connection.timeoutMillis, turn.nowNanos()).setOwner(consensus.self());
+        if (context.isLeading()) {
+            context.sessions
+                    .open(id, connection.timeoutMillis, context.nowNanos)
+                    .setOwner(context.zab.self());
         }
         proposer.beginSession(id, connection.timeoutMillis, connection);
     }
@@ -315,7 +307,7 @@ final class SessionManager {
     private long newId() {
         SessionIds source = Verify.notNull(ids, "a connection before the first turn");
         long id = source.next();
-        while (tree.sessions().contains(id) || sessions.find(id) != null) {
+        while (context.tree.sessions().contains(id) || context.sessions.find(id) != null) {
             id = source.next();
         }
         return id;
@@ -324,16 +316,16 @@ final class SessionManager {
     /** Resumes a session. This method checks the password before it changes an existing connection of the session. */
     private void resume(ClientConnection connection, ConnectRequest request) {
         long id = request.sessionId();
-        boolean proved = config.passwords().matches(id, request.password());
-        Session<ClientConnection> session = sessions.find(id);
-        if (proved && consensus.isReadOnly()) {
+        boolean proved = context.config.passwords().matches(id, request.password());
+        Session<ClientConnection> session = context.sessions.find(id);
+        if (proved && context.isReadOnly()) {
             resumeReadOnly(connection, session, id);
         } else if (proved && session != null && session.local()) {
             resumed(connection, session);
-        } else if (proved && !consensus.isLeading()) {
+        } else if (proved && !context.isLeading()) {
             connection.state = ClientConnection.State.CONNECTING;
             awaitingRevalidation.add(new PendingRevalidation(id, connection));
-            consensus.forward(new PeerMessage.Revalidate(id, connection.timeoutMillis));
+            context.zab.forward(new PeerMessage.Revalidate(id, connection.timeoutMillis));
         } else if (!proved || session == null || session.closing()) {
             refuse(connection, id, session != null);
         } else {
@@ -348,42 +340,42 @@ final class SessionManager {
     private void resumeReadOnly(ClientConnection connection, @Nullable Session<ClientConnection> session, long id) {
         if (session != null) {
             resumed(connection, session);
-        } else if (tree.sessions().contains(id)) {
-            resumed(connection, sessions.open(id, connection.timeoutMillis, turn.nowNanos()));
+        } else if (context.tree.sessions().contains(id)) {
+            resumed(connection, context.sessions.open(id, connection.timeoutMillis, context.nowNanos));
         } else {
-            connections.end(connection, false, CloseReason.NOT_SERVING);
+            context.connections.end(connection, false, CloseReason.NOT_SERVING);
         }
     }
 
     private void refuse(ClientConnection connection, long id, boolean known) {
-        turn.out().report(events -> events.resumeRefused(id, known, connection.channel));
+        context.out.report(events -> events.resumeRefused(id, known, connection.channel));
         replies.connect(connection, ConnectResponse.expired(connection.readOnlyFlag));
-        connections.end(connection, true, CloseReason.RESUME_REFUSED);
+        context.connections.end(connection, true, CloseReason.RESUME_REFUSED);
     }
 
     private void resumed(ClientConnection connection, Session<ClientConnection> session) {
         ClientConnection earlier = session.connection();
         if (earlier != null) {
-            connections.end(earlier, false, CloseReason.SESSION_MOVED);
+            context.connections.end(earlier, false, CloseReason.SESSION_MOVED);
         }
-        sessions.renegotiate(session, connection.timeoutMillis, turn.nowNanos());
+        context.sessions.renegotiate(session, connection.timeoutMillis, context.nowNanos);
         attach(connection, session);
         int timeoutMillis = connection.timeoutMillis;
-        turn.out().report(events -> events.sessionResumed(session.id(), timeoutMillis, connection.channel));
+        context.out.report(events -> events.sessionResumed(session.id(), timeoutMillis, connection.channel));
     }
 
     private void reportOpened(long id, ClientConnection connection) {
         int timeoutMillis = connection.timeoutMillis;
-        turn.out().report(events -> events.sessionOpened(id, timeoutMillis, connection.channel));
+        context.out.report(events -> events.sessionOpened(id, timeoutMillis, connection.channel));
     }
 
     private void attach(ClientConnection connection, Session<ClientConnection> session) {
         session.attach(connection);
-        session.setOwner(consensus.self());
+        session.setOwner(context.zab.self());
         connection.session = session;
         connection.state = ClientConnection.State.READY;
-        Boolean readOnly = connection.readOnlyFlag == null ? null : Boolean.valueOf(consensus.isReadOnly());
-        byte[] password = config.passwords().passwordOf(session.id());
+        Boolean readOnly = connection.readOnlyFlag == null ? null : Boolean.valueOf(context.isReadOnly());
+        byte[] password = context.config.passwords().passwordOf(session.id());
         replies.connect(connection, new ConnectResponse(0, connection.timeoutMillis, session.id(), password, readOnly));
     }
 }

@@ -1,6 +1,6 @@
 package dev.baton.server.statemachine;
 
-import dev.baton.server.storage.StorageOp;
+import dev.baton.server.zab.StorageOp;
 
 /**
  * Settings for snapshots and for the removal of old files. The server draws the real thresholds at random between half

@@ -1,10 +1,9 @@
 package dev.baton.server.statemachine;
 
 import dev.baton.server.storage.RecoveredState;
-import dev.baton.server.storage.StorageOp;
-import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeSnapshotter;
 import dev.baton.server.verify.Verify;
+import dev.baton.server.zab.StorageOp;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +20,7 @@ final class SnapshotScheduler {
     private static final long RETRY_NANOS = 10_000 * NANOS_PER_MILLI;
 
     private final SnapshotPolicy policy;
-    private final TurnContext turn;
-    private final DataTree tree;
-    private final ServerCounters counters;
+    private final ServerContext context;
     private long seed;
     private long txnsSince;
     private long bytesSince;
@@ -47,13 +44,10 @@ final class SnapshotScheduler {
     private long retryNanos = NEVER;
     private long nextPurgeNanos = NEVER;
 
-    SnapshotScheduler(
-            SnapshotPolicy policy, long seed, TurnContext turn, RecoveredState state, ServerCounters counters) {
-        this.policy = policy;
-        this.seed = seed;
-        this.turn = turn;
-        this.tree = state.tree();
-        this.counters = counters;
+    SnapshotScheduler(ServerContext context, RecoveredState state) {
+        this.context = context;
+        this.policy = context.config.snapshots();
+        this.seed = context.config.seed();
         this.txnsSince = state.logTxnsSinceSnapshot();
         this.bytesSince = state.logBytesSinceSnapshot();
         // A server cannot recover from a log without any snapshot, so the first snapshot does not wait for the
@@ -65,7 +59,7 @@ final class SnapshotScheduler {
     /** Schedules the first purge for the first turn, so that a restart frees a full disk. */
     void start() {
         if (policy.purgeIntervalMillis() > 0) {
-            nextPurgeNanos = turn.nowNanos();
+            nextPurgeNanos = context.nowNanos;
         }
     }
 
@@ -84,11 +78,11 @@ final class SnapshotScheduler {
     }
 
     void run() {
-        if (turn.nowNanos() >= nextPurgeNanos) {
-            turn.out().submit(new StorageOp.Purge(policy.retainCount()));
-            nextPurgeNanos = turn.nowNanos() + policy.purgeIntervalMillis() * NANOS_PER_MILLI;
+        if (context.nowNanos >= nextPurgeNanos) {
+            context.out.add(new StorageOp.Purge(policy.retainCount()));
+            nextPurgeNanos = context.nowNanos + policy.purgeIntervalMillis() * NANOS_PER_MILLI;
         }
-        if (turn.nowNanos() >= retryNanos) {
+        if (context.nowNanos >= retryNanos) {
             retryNanos = NEVER;
             missing = true;
         }
@@ -107,11 +101,11 @@ final class SnapshotScheduler {
             return;
         }
         if (txnsSince > 0) {
-            turn.out().submit(new StorageOp.Roll());
+            context.out.add(new StorageOp.Roll());
         }
-        TreeSnapshotter snapshotter = tree.beginSnapshot(policy.oldStateBytesMax());
+        TreeSnapshotter snapshotter = context.tree.beginSnapshot(policy.oldStateBytesMax());
         running = snapshotter;
-        begunNanos = turn.nowNanos();
+        begunNanos = context.nowNanos;
         open = true;
         missing = false;
         requested = false;
@@ -120,8 +114,8 @@ final class SnapshotScheduler {
         bytesSince = 0;
         drawThresholds();
         long zxid = snapshotter.zxid();
-        turn.out().submit(new StorageOp.SnapshotBegin(zxid));
-        turn.out().report(events -> events.snapshotBegun(zxid));
+        context.out.add(new StorageOp.SnapshotBegin(zxid));
+        context.out.report(events -> events.snapshotBegun(zxid));
     }
 
     /**
@@ -137,27 +131,27 @@ final class SnapshotScheduler {
         }
         if (snapshotter.hasEnded()) {
             abort();
-            turn.out().report(events -> events.snapshotOvertaken(snapshotter.zxid(), "disk"));
+            context.out.report(events -> events.snapshotOvertaken(snapshotter.zxid(), "disk"));
             return false;
         }
         if (!diskAccepts) {
             return true;
         }
-        boolean more = snapshotter.emitTurn(bytes -> turn.out().submit(new StorageOp.SnapshotBytes(bytes)));
+        boolean more = snapshotter.emitTurn(bytes -> context.out.add(new StorageOp.SnapshotBytes(bytes)));
         if (!more) {
             running = null;
-            turn.out().submit(new StorageOp.SnapshotCommit(snapshotter.digest()));
+            context.out.add(new StorageOp.SnapshotCommit(snapshotter.digest()));
         }
         return more;
     }
 
     private void abort() {
         running = null;
-        turn.out().submit(new StorageOp.SnapshotAbort());
+        context.out.add(new StorageOp.SnapshotAbort());
     }
 
     /**
-     * Ends the running snapshot before the storage replaces the tree. The storage has a snapshot of the new tree, or a
+     * Ends the running snapshot because the storage replaces the tree. The storage has a snapshot of the new tree, or a
      * log that leads to it. An operator's request stays, and the new tree fulfils it.
      */
     void replacingTree() {
@@ -175,12 +169,12 @@ final class SnapshotScheduler {
         open = false;
         if (ok) {
             lastZxid = zxid;
-            counters.snapshotCount++;
-            counters.snapshotMillis.record((turn.nowNanos() - begunNanos) / NANOS_PER_MILLI);
+            context.counters.snapshotCount++;
+            context.counters.snapshotMillis.record((context.nowNanos - begunNanos) / NANOS_PER_MILLI);
         } else {
-            retryNanos = turn.nowNanos() + RETRY_NANOS;
+            retryNanos = context.nowNanos + RETRY_NANOS;
         }
-        turn.out().report(events -> events.snapshotEnded(zxid, ok));
+        context.out.report(events -> events.snapshotEnded(zxid, ok));
     }
 
     @Nullable
@@ -190,7 +184,7 @@ final class SnapshotScheduler {
 
     /** Throws if the running snapshots keep more old state than they may. */
     void verify() {
-        long bytes = tree.oldStateBytes();
+        long bytes = context.tree.oldStateBytes();
         Verify.that(bytes <= policy.oldStateBytesMax(), "old state has a limit", bytes, policy.oldStateBytesMax());
     }
 

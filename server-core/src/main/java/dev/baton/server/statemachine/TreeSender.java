@@ -2,6 +2,7 @@ package dev.baton.server.statemachine;
 
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeSnapshotter;
+import dev.baton.server.zab.PeerCommand;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * leader's window and follow the snapshot.
  */
 final class TreeSender {
-    private final TurnContext turn;
+    private final ServerOutbox out;
     private final DataTree tree;
     private final long oldStateBytesMax;
     private final SortedSet<Long> wanted = new TreeSet<>();
@@ -25,8 +26,8 @@ final class TreeSender {
     private long lastServed = Long.MIN_VALUE;
 
     /** @param oldStateBytesMax see {@link SnapshotPolicy} */
-    TreeSender(TurnContext turn, DataTree tree, long oldStateBytesMax) {
-        this.turn = turn;
+    TreeSender(ServerOutbox out, DataTree tree, long oldStateBytesMax) {
+        this.out = out;
         this.tree = tree;
         this.oldStateBytesMax = oldStateBytesMax;
     }
@@ -70,7 +71,7 @@ final class TreeSender {
         for (long learner : wanted) {
             TreeSnapshotter begun = tree.beginSnapshot(oldStateBytesMax);
             running.put(learner, begun);
-            turn.out().peer(new PeerCommand.SnapshotBegin(learner, begun.zxid()));
+            out.add(new PeerCommand.SnapshotBegin(learner, begun.zxid()));
         }
         wanted.clear();
     }
@@ -111,14 +112,14 @@ final class TreeSender {
         long zxid = snapshotter.zxid();
         if (snapshotter.hasEnded()) {
             running.remove(learner);
-            turn.out().report(events -> events.snapshotOvertaken(zxid, "member " + learner));
+            out.report(events -> events.snapshotOvertaken(zxid, "member " + learner));
             return new End(learner, zxid, false);
         }
-        boolean more = snapshotter.emitTurn(bytes -> turn.out().peer(new PeerCommand.SnapshotBytes(learner, bytes)));
+        boolean more = snapshotter.emitTurn(bytes -> out.add(new PeerCommand.SnapshotBytes(learner, bytes)));
         if (more) {
             return null;
         }
-        turn.out().peer(new PeerCommand.SnapshotEnd(learner));
+        out.add(new PeerCommand.SnapshotEnd(learner));
         running.remove(learner);
         return new End(learner, zxid, true);
     }

@@ -62,8 +62,8 @@ final class WriteStages {
         }
     }
 
-    private final TurnContext turn;
-    private final Consensus consensus;
+    private final ServerContext context;
+    private final MemberMonitor monitor;
     private final Marks appended = new Marks();
     private final Marks durable = new Marks();
     private final DurationSummary queueMicros = new DurationSummary();
@@ -76,19 +76,15 @@ final class WriteStages {
 
     private long behindNanos = Long.MIN_VALUE;
 
-    WriteStages(TurnContext turn, Consensus consensus) {
-        this.turn = turn;
-        this.consensus = consensus;
+    WriteStages(ServerContext context, MemberMonitor monitor) {
+        this.context = context;
+        this.monitor = monitor;
     }
 
-    /** Records that the log ends at this zxid. */
-    void appended(long zxid) {
-        appended.add(zxid, turn.nowNanos());
-    }
-
-    /** Records that the log is durable up to this zxid. */
-    void durable(long zxid) {
-        durable.add(zxid, turn.nowNanos());
+    /** Records how far the log has grown in this turn, and how far it has become durable. */
+    void endTurn() {
+        appended.add(context.zab.lastZxid(), context.nowNanos);
+        durable.add(context.zab.persistedZxid(), context.nowNanos);
     }
 
     /**
@@ -96,7 +92,7 @@ final class WriteStages {
      * it replies.
      */
     void answered(long sessionId, QueuedRequest write, OpRequest request, long zxid) {
-        long now = turn.nowNanos();
+        long now = context.nowNanos;
         long total = now - write.sinceNanos;
         long inLog = Math.max(write.proposedNanos, appended.reached(zxid, now));
         long onDisk = Math.max(inLog, durable.reached(zxid, now));
@@ -117,7 +113,7 @@ final class WriteStages {
                 (onDisk - inLog) / NANOS_PER_MILLI,
                 (now - onDisk) / NANOS_PER_MILLI,
                 membersBehind(now));
-        turn.out().report(events -> events.slowWrite(slow));
+        context.out.report(events -> events.slowWrite(slow));
     }
 
     /** Returns the durations of all stages since the start. */
@@ -130,7 +126,7 @@ final class WriteStages {
     private List<Long> membersBehind(long now) {
         if (behindNanos != now) {
             behindNanos = now;
-            behind = consensus.members().stream()
+            behind = monitor.view().stream()
                     .filter(member -> member.lagCount() > 0)
                     .map(ServerView.MemberStatus::id)
                     .toList();

@@ -1,5 +1,7 @@
 package dev.baton.server.storage;
 
+import dev.baton.server.zab.StorageOp;
+
 /**
  * Receives the body of a snapshot from another member: sessions, ACLs, znodes and terminator, but not the signature
  * after them. Calls return at once, because a queue of the storage does the work. The bytes go to a temporary file, so

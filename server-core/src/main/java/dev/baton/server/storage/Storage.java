@@ -1,5 +1,6 @@
 package dev.baton.server.storage;
 
+import dev.baton.server.zab.StorageOp;
 import java.util.List;
 
 /**

@@ -1,6 +1,7 @@
 package dev.baton.server.storage;
 
 import dev.baton.server.tree.DataTree;
+import dev.baton.server.zab.StorageOp;
 
 /**
  * Receives the results of the storage, on the threads of its queues. Implementations pass them to the event loop as

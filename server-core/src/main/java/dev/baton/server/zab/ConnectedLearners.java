@@ -144,15 +144,21 @@ final class ConnectedLearners {
 
     /** Returns whether the leader can send more to one of the learners at once. */
     boolean haveMore() {
-        return byId.values().stream().anyMatch(learner -> learner.hasMore && !learner.congested);
+        for (LearnerProgress learner : byId.values()) {
+            if (learner.hasMore && !learner.congested) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the time at which the next learner is overdue. */
     long deadlineNanos() {
-        return byId.values().stream()
-                .mapToLong(learner -> learner.toleratedUntil(context.config))
-                .min()
-                .orElse(Long.MAX_VALUE);
+        long first = Long.MAX_VALUE;
+        for (LearnerProgress learner : byId.values()) {
+            first = Math.min(first, learner.toleratedUntil(context.config));
+        }
+        return first;
     }
 
     @Override

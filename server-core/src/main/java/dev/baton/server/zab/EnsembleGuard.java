@@ -1,7 +1,6 @@
 package dev.baton.server.zab;
 
 import dev.baton.server.quorum.Membership;
-import dev.baton.server.zab.ZabOutput.Trace.Severity;
 import dev.baton.server.zab.election.HistoryReport;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.ReportedHistories;
@@ -165,7 +164,7 @@ final class EnsembleGuard {
         }
         if (!ensemble.equals(stored)) {
             stored = ensemble;
-            context.emit(new ZabOutput.SaveEnsemble(ensemble));
+            context.ready.add(new StorageOp.SaveEnsemble(ensemble));
         }
     }
 
@@ -252,7 +251,7 @@ final class EnsembleGuard {
         Long quiet = quietUntil.get(key);
         if (quiet == null || now >= quiet) {
             quietUntil.put(key, now + REPEAT_NANOS);
-            context.emit(new ZabOutput.Trace(severity, text));
+            context.ready.reportProblem(severity, text);
         }
     }
 

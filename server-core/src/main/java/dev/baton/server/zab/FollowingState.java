@@ -100,14 +100,14 @@ final class FollowingState implements RoleState {
     private void connect() {
         attempts++;
         retryAt = Election.NEVER;
-        context.emit(new ZabOutput.Connect(leader));
+        context.ready.add(new PeerCommand.Connect(leader));
     }
 
     @Override
     public void exit(TransitionReason reason) {
         if (stage == Stage.CONNECTING) {
             // Cancels the attempt to connect, since its outcome no longer matters.
-            context.emit(new ZabOutput.Disconnect(leader, reason));
+            context.close(leader, reason);
         }
     }
 
@@ -188,9 +188,9 @@ final class FollowingState implements RoleState {
     }
 
     @Override
-    public void onMessage(long nowNanos, long from, PeerMessage message) {
+    public boolean onMessage(long nowNanos, long from, PeerMessage message) {
         if (from != leader || context.isLeaving()) {
-            return;
+            return false;
         }
         if (giveUpAt != Election.NEVER) {
             giveUpAt = nowNanos + toleratedSilence();
@@ -207,6 +207,7 @@ final class FollowingState implements RoleState {
                     + Zxid.format(context.log.last()));
             context.leave(TransitionReason.PROTOCOL_VIOLATION);
         }
+        return allowed && message.kind() == PeerMessage.Kind.REVALIDATED;
     }
 
     private boolean onLeaderInfo(PeerMessage.LeaderInfo info) {
@@ -330,7 +331,7 @@ final class FollowingState implements RoleState {
             case UP_TO_DATE -> stage == Stage.SYNCED && onUpToDate();
             case PING ->
                 true; // no reply yet: leaders of Apache ZooKeeper would take it for the acknowledgement of NEWLEADER
-            case REVALIDATED -> stage == Stage.SYNCED && onServerMessage(message);
+            case REVALIDATED -> stage == Stage.SYNCED;
             default -> false;
         };
     }
@@ -432,12 +433,12 @@ final class FollowingState implements RoleState {
                 yield onInform(((PeerMessage.InformAndActivate) message).entry());
             }
             case PING -> pong((PeerMessage.Ping) message);
-            case SYNC, REVALIDATED -> onServerMessage(message);
+            case SYNC -> onSyncReply();
             case LEADER_INFO -> {
                 context.guard.confirm(((PeerMessage.LeaderInfo) message).ensemble());
                 yield true;
             }
-            case NEW_LEADER, UP_TO_DATE -> true;
+            case REVALIDATED, NEW_LEADER, UP_TO_DATE -> true;
             default -> false;
         };
     }
@@ -488,17 +489,13 @@ final class FollowingState implements RoleState {
         return true;
     }
 
-    private boolean onServerMessage(PeerMessage message) {
-        if (message.kind() == PeerMessage.Kind.SYNC) {
-            PeerMessage.Request request = pendingSyncs.poll();
-            if (request == null) {
-                return false;
-            }
-            // The leader sent everything that it had committed before this reply.
-            context.answerSync(request, context.log.committed());
-            return true;
+    private boolean onSyncReply() {
+        PeerMessage.Request request = pendingSyncs.poll();
+        if (request == null) {
+            return false;
         }
-        context.emit(new ZabOutput.Received(leader, message));
+        // The leader sent everything that it had committed before this reply.
+        context.answerSync(request, context.log.committed());
         return true;
     }
 
@@ -533,38 +530,33 @@ final class FollowingState implements RoleState {
         return zxids;
     }
 
-    @Override
-    public void onServerInput(long nowNanos, ZabInput input) {
-        switch (input.kind()) {
-            case SNAPSHOT_PROGRESS -> onSnapshotProgress(nowNanos, (ZabInput.SnapshotProgress) input);
-            case SNAPSHOT_RECEIVED -> onSnapshotReceived(nowNanos, (ZabInput.SnapshotReceived) input);
-            case SYNC -> {
-                if (stage == Stage.SERVING) {
-                    PeerMessage.Request request = ((ZabInput.Sync) input).request();
-                    pendingSyncs.add(request);
-                    context.send(leader, request);
-                }
-            }
-            case RELAY -> {
-                ZabInput.Relay relay = (ZabInput.Relay) input;
-                if (stage == Stage.SERVING && relay.peer() == leader) {
-                    context.send(leader, relay.message());
-                }
-            }
-            case SESSIONS_TOUCHED ->
-                ((ZabInput.SessionsTouched) input).touched().forEach(touch -> touched.put(touch.sessionId(), touch));
-            case PROPOSE -> throw new InvariantViolationException("a follower was asked to propose");
-            default -> context.trace(input.kind() + " means nothing to a follower");
+    /** Asks the leader to confirm the sync of a local client. */
+    void sync(PeerMessage.Request request) {
+        if (stage == Stage.SERVING) {
+            pendingSyncs.add(request);
+            context.send(leader, request);
         }
+    }
+
+    /** Sends a message of the server to the leader, if this member serves. */
+    void forward(PeerMessage message) {
+        if (stage == Stage.SERVING) {
+            context.send(leader, message);
+        }
+    }
+
+    /** Records sessions for the next reply to a ping. */
+    void touch(List<SessionTouch> sessions) {
+        sessions.forEach(touch -> touched.put(touch.sessionId(), touch));
     }
 
     /**
      * Extends the time limit while a snapshot arrives, since a large one takes longer than any limit. After its last
      * part, the leader waits for this member, so there is no limit.
      */
-    private void onSnapshotProgress(long nowNanos, ZabInput.SnapshotProgress input) {
-        if (snapshotAwaited && input.peer() == leader) {
-            giveUpAt = input.complete() ? Election.NEVER : nowNanos + context.config.initLimitNanos();
+    void onSnapshotProgress(long nowNanos, long peer, boolean complete) {
+        if (snapshotAwaited && peer == leader) {
+            giveUpAt = complete ? Election.NEVER : nowNanos + context.config.initLimitNanos();
         }
     }
 
@@ -572,13 +564,13 @@ final class FollowingState implements RoleState {
      * Installs the snapshot. Until now the old state was untouched, so a broken transfer has no effect (ZOOKEEPER-2872,
      * 3642).
      */
-    private void onSnapshotReceived(long nowNanos, ZabInput.SnapshotReceived input) {
-        if (!snapshotAwaited || input.peer() != leader) {
+    void onSnapshotReceived(long nowNanos, long peer, long zxid) {
+        if (!snapshotAwaited || peer != leader) {
             return;
         }
         giveUpAt = nowNanos + context.config.initLimitNanos();
         snapshotAwaited = false;
-        context.installSnapshot(input.zxid());
+        context.installSnapshot(zxid);
         if (newLeaderHeard) {
             adoptHistory();
         }

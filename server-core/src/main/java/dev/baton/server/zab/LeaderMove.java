@@ -121,7 +121,7 @@ final class LeaderMove {
     void begin(long member, long nowNanos) {
         String refusal = refusal(member, nowNanos);
         if (refusal != null) {
-            context.emit(new ZabOutput.LeaderMoveEnded(member, refusal));
+            context.ready.reportLeaderMove(member, refusal);
             return;
         }
         stage = Stage.WAITING;
@@ -155,7 +155,7 @@ final class LeaderMove {
     }
 
     private void abandon(String problem) {
-        context.emit(new ZabOutput.LeaderMoveEnded(next, problem));
+        context.ready.reportLeaderMove(next, problem);
         stage = Stage.NONE;
         next = ZabContext.NOBODY;
         until = Long.MAX_VALUE;
@@ -167,7 +167,7 @@ final class LeaderMove {
         if (stage == Stage.NAMED && peer == next) {
             stage = Stage.TAKEN;
             until = nowNanos + LEAVE_NANOS_MAX;
-            context.emit(new ZabOutput.LeaderMoveEnded(next, null));
+            context.ready.reportLeaderMove(next, null);
             learners.all().forEach(this::name);
         }
         return stage == Stage.TAKEN && leaving.isEmpty();
@@ -189,7 +189,7 @@ final class LeaderMove {
         }
         if (stage == Stage.NAMED) {
             // The member may lead at any time, so this one must not continue.
-            context.emit(new ZabOutput.LeaderMoveEnded(next, "Member " + next + " did not take over in time."));
+            context.ready.reportLeaderMove(next, "Member " + next + " did not take over in time.");
         }
         return true;
     }

@@ -4,6 +4,7 @@ import dev.baton.server.quorum.Membership;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.broadcast.AckTracker;
 import dev.baton.server.zab.discovery.EpochAgreement;
+import dev.baton.server.zab.election.Election;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.InvariantViolationException;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Leads the ensemble. The leader agrees on an epoch with a quorum, and then brings each learner to its own history.
  * Once a quorum has that history, the leader numbers and commits transactions. Learners that connect later take the
  * same steps one by one, while the leader serves the others.
+ *
+ * <p>A standalone server is a leader that is its own quorum. It never begins an epoch: epoch 0 marks data that no
+ * ensemble has, and members without an identity would otherwise accept equal zxids for different transactions.
  */
 final class LeadingState implements RoleState {
     private static final int SYNC_OP = 9;
@@ -35,8 +39,8 @@ final class LeadingState implements RoleState {
     private ZabPhase phase = ZabPhase.DISCOVERY;
     private long currentToken;
     private @Nullable LearnerStream stream;
-    private long giveUpAt;
-    private long pingAt;
+    private long giveUpAt = Election.NEVER;
+    private long pingAt = Election.NEVER;
 
     /**
      * The next leader, if this leader has activated a configuration that names another one. This leader then commits
@@ -84,6 +88,10 @@ final class LeadingState implements RoleState {
 
     @Override
     public void enter(long nowNanos) {
+        if (context.config.isStandalone()) {
+            beginBroadcast(nowNanos);
+            return;
+        }
         context.role(PeerState.LEADING, ZabPhase.DISCOVERY, context.self(), 0, entered);
         giveUpAt = nowNanos + context.config.initLimitNanos();
         List<PeerMessage.LearnerInfo> waiting = new ArrayList<>(context.earlyLearners.values());
@@ -150,7 +158,7 @@ final class LeadingState implements RoleState {
     }
 
     @Override
-    public void onMessage(long nowNanos, long from, PeerMessage message) {
+    public boolean onMessage(long nowNanos, long from, PeerMessage message) {
         LearnerProgress learner = learners.find(from);
         if (learner == null) {
             if (message instanceof PeerMessage.LearnerInfo info && info.sid() == from) {
@@ -158,27 +166,33 @@ final class LeadingState implements RoleState {
             } else {
                 context.disconnect(from, TransitionReason.PROTOCOL_VIOLATION);
             }
-            return;
+            return false;
         }
         learner.heardAt = nowNanos;
         boolean allowed = switch (message.kind()) {
             case ACK_EPOCH -> onAckEpoch(nowNanos, learner, (PeerMessage.AckEpoch) message);
             case ACK -> onAck(nowNanos, learner, ((PeerMessage.Ack) message).zxid());
-            case PONG -> readIndex.onPong(learner) && onTouched(from, (PeerMessage.Pong) message);
-            case REQUEST -> learner.isSynced() && onRequest(learner, (PeerMessage.Request) message);
-            case REVALIDATE -> learner.isSynced() && received(from, message);
+            case PONG -> readIndex.onPong(learner);
+            case REQUEST, REVALIDATE -> learner.isSynced();
             default -> false;
         };
         if (!allowed) {
             context.trace("learner " + learner + " sent " + message);
             drop(from, TransitionReason.PROTOCOL_VIOLATION);
+        } else if (message instanceof PeerMessage.Request request && request.opCode() == SYNC_OP) {
+            ask(learner, request);
         }
         advance(nowNanos);
+        return allowed && isForServer(message);
     }
 
-    private boolean received(long from, PeerMessage message) {
-        context.emit(new ZabOutput.Received(from, message));
-        return true;
+    private static boolean isForServer(PeerMessage message) {
+        return switch (message.kind()) {
+            case REQUEST -> ((PeerMessage.Request) message).opCode() != SYNC_OP;
+            case PONG -> !((PeerMessage.Pong) message).touched().isEmpty();
+            case REVALIDATE -> true;
+            default -> false;
+        };
     }
 
     private void onLearnerInfo(long nowNanos, PeerMessage.LearnerInfo info) {
@@ -288,12 +302,16 @@ final class LeadingState implements RoleState {
     private void beginBroadcast(long nowNanos) {
         phase = ZabPhase.BROADCAST;
         context.log.commit(context.log.last());
+        if (context.config.isStandalone()) {
+            context.role(PeerState.LEADING, phase, RoleChange.NO_LEADER, 0, TransitionReason.PROGRESS);
+            return;
+        }
         stream().onEstablished();
         context.guard.onServing();
         context.guard.established(epoch());
         context.established(epoch());
         context.role(PeerState.LEADING, phase, context.self(), epoch(), TransitionReason.PROGRESS);
-        giveUpAt = Long.MAX_VALUE;
+        giveUpAt = Election.NEVER;
         pingAt = nowNanos + context.config.pingNanos();
         Membership pending = context.pending();
         if (pending != null) {
@@ -422,18 +440,6 @@ final class LeadingState implements RoleState {
         }
     }
 
-    private boolean onTouched(long from, PeerMessage.Pong pong) {
-        return pong.touched().isEmpty() || received(from, pong);
-    }
-
-    private boolean onRequest(LearnerProgress learner, PeerMessage.Request request) {
-        if (request.opCode() == SYNC_OP) {
-            ask(learner, request);
-            return true;
-        }
-        return received(learner.id, request);
-    }
-
     private void ask(@Nullable LearnerProgress learner, PeerMessage.Request request) {
         readIndex.add(learner, request);
         beginReadRound();
@@ -451,55 +457,64 @@ final class LeadingState implements RoleState {
         advance(nowNanos);
     }
 
-    @Override
-    public void onServerInput(long nowNanos, ZabInput input) {
-        switch (input.kind()) {
-            case PROPOSE -> propose(((ZabInput.Propose) input).entry());
-            case SYNC -> {
-                if (phase == ZabPhase.BROADCAST) {
-                    ask(null, ((ZabInput.Sync) input).request());
-                }
-            }
-            case RELAY -> relay((ZabInput.Relay) input);
-            case CONGESTION -> {
-                LearnerProgress learner = learners.find(((ZabInput.Congestion) input).peer());
-                if (learner != null) {
-                    learner.congested = ((ZabInput.Congestion) input).congested();
-                    onTaken(nowNanos, learner);
-                }
-            }
-            case SYNC_DONE -> onSyncDone(nowNanos, (ZabInput.SyncDone) input);
-            case MOVE_LEADER -> moveTo(((ZabInput.MoveLeader) input).to(), nowNanos);
-            default -> context.trace(input.kind() + " means nothing to a leader");
+    // ---- requests of the server ----
+
+    /** Appends the next transaction to the log, and sends it to the learners. */
+    void propose(long nowNanos, LogEntry entry) {
+        InvariantViolationException.unless(
+                takesProposals() && entry.zxid() == context.nextZxid(),
+                () -> "proposal " + entry + " out of order in epoch " + epoch());
+        context.append(entry);
+        exhausted = Zxid.counter(entry.zxid()) >= context.config.counterMax();
+        if (context.log.isBacklogFull() && !context.config.isStandalone()) {
+            // The other members commit without this disk, and the next leader will have a better one.
+            context.leave(TransitionReason.STORAGE_BEHIND);
         }
         advance(nowNanos);
     }
 
-    private void moveTo(long member, long nowNanos) {
-        if (takesProposals()) {
-            move.begin(member, nowNanos);
-        } else {
-            context.emit(new ZabOutput.LeaderMoveEnded(member, "This leader cannot accept writes now."));
+    /** Asks a quorum to confirm the sync of a local client. */
+    void sync(long nowNanos, PeerMessage.Request request) {
+        if (phase == ZabPhase.BROADCAST) {
+            ask(null, request);
+            advance(nowNanos);
         }
     }
 
-    private void propose(LogEntry entry) {
-        InvariantViolationException.unless(
-                takesProposals() && Zxid.epoch(entry.zxid()) == epoch(),
-                () -> "proposal " + entry + " outside of epoch " + epoch());
-        context.append(entry);
-        exhausted = Zxid.counter(entry.zxid()) >= context.config.counterMax();
-        if (context.log.isBacklogFull()) {
-            // The other members commit without this disk, and the next leader will have a better one.
-            context.leave(TransitionReason.STORAGE_BEHIND);
-        }
-    }
-
-    private void relay(ZabInput.Relay relay) {
-        LearnerProgress learner = learners.find(relay.peer());
+    /** Sends a message of the server to a learner, if the learner has the history. */
+    void reply(long peer, PeerMessage message) {
+        LearnerProgress learner = learners.find(peer);
         if (learner != null && learner.isSynced()) {
-            context.send(learner.id, relay.message());
+            context.send(peer, message);
         }
+    }
+
+    void moveTo(long nowNanos, long member) {
+        move.begin(member, nowNanos);
+        advance(nowNanos);
+    }
+
+    /** Replaces the history of a standalone server by a snapshot. It serves again when the snapshot is durable. */
+    void restore(long zxid) {
+        InvariantViolationException.unless(
+                takesProposals() && zxid > context.log.last(),
+                () -> "a restored state at " + Zxid.format(zxid) + " is not the latest: " + context.log);
+        phase = ZabPhase.SYNCHRONIZATION;
+        context.localSyncs.clear();
+        context.installSnapshot(zxid);
+        currentToken = context.treeToken;
+        context.role(PeerState.LEADING, phase, RoleChange.NO_LEADER, 0, TransitionReason.PROGRESS);
+    }
+
+    // ---- transfers to learners ----
+
+    void onCongestion(long nowNanos, long peer, boolean congested) {
+        LearnerProgress learner = learners.find(peer);
+        if (learner != null) {
+            learner.congested = congested;
+            onTaken(nowNanos, learner);
+        }
+        advance(nowNanos);
     }
 
     /**
@@ -520,18 +535,20 @@ final class LeadingState implements RoleState {
         }
     }
 
-    private void onSyncDone(long nowNanos, ZabInput.SyncDone done) {
-        LearnerProgress learner = learners.find(done.peer());
+    /** Continues after a learner's connection has taken a snapshot or a part of the log, up to {@code zxid}. */
+    void onTransferEnded(long nowNanos, long peer, long zxid, boolean ok) {
+        LearnerProgress learner = learners.find(peer);
         if (learner == null || learner.stage != LearnerProgress.Stage.TRANSFERRING) {
             return;
         }
-        if (done.ok()) {
-            stream().onLoaded(learner, done.zxid(), nowNanos);
+        if (ok) {
+            stream().onLoaded(learner, zxid, nowNanos);
             extendLimit(learner);
         }
-        if (!done.ok() || !context.connectedPeers.contains(learner.id)) {
+        if (!ok || !context.connectedPeers.contains(learner.id)) {
             drop(learner.id, TransitionReason.SYNC_FAILED);
         }
+        advance(nowNanos);
     }
 
     @Override

@@ -63,6 +63,11 @@ final class LearnerStream {
                         Math.min(context.config.window().logEntriesMax(), context.log.entriesIn(LOG_BYTES_MAX)));
         learner.sync = plan.action();
         learner.missingCount = context.log.history().countBetween(learner.lastZxid, context.log.last());
+        if (plan.source() == Source.SNAPSHOT) {
+            context.snapshotSyncCount++;
+        } else {
+            context.logSyncCount++;
+        }
         if (plan.action() == Action.TRUNC) {
             context.send(learner.id, new PeerMessage.Trunc(plan.from()));
         } else if (plan.action() == Action.DIFF) {
@@ -77,7 +82,7 @@ final class LearnerStream {
     }
 
     /**
-     * Asks the driver to send a part of the log, or a snapshot.
+     * Asks the driver to send a part of the log, or the server to send a snapshot.
      *
      * <p>A snapshot replaces everything that the learner has, including entries that it acknowledged and a quorum
      * committed. The leader's history contains all of them, but its tree may lack those whose commit it has not
@@ -86,11 +91,15 @@ final class LearnerStream {
      * storage thread wrote that promise after the history.
      */
     private void load(LearnerProgress learner, SyncPlan plan) {
-        if (plan.source() == Source.SNAPSHOT && !established) {
-            context.deliverHistory();
-        }
         learner.stage = LearnerProgress.Stage.TRANSFERRING;
-        context.emit(new ZabOutput.StartSync(learner.id, plan, context.log.windowFloor()));
+        if (plan.source() == Source.SNAPSHOT) {
+            if (!established) {
+                context.log.releaseUncommitted();
+            }
+            context.snapshotRequests.add(learner.id);
+        } else {
+            context.ready.add(new PeerCommand.StreamLog(learner.id, plan.from(), context.log.windowFloor()));
+        }
     }
 
     /**

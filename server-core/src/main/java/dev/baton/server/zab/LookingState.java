@@ -19,7 +19,7 @@ final class LookingState implements RoleState {
 
     @Override
     public void enter(long nowNanos) {
-        context.role(PeerState.LOOKING, ZabPhase.ELECTION, ZabOutput.RoleChanged.NO_LEADER, 0, reason);
+        context.role(PeerState.LOOKING, ZabPhase.ELECTION, RoleChange.NO_LEADER, 0, reason);
         if (context.isStorageIdle()) {
             elect(nowNanos);
         } else {
@@ -51,12 +51,13 @@ final class LookingState implements RoleState {
     }
 
     @Override
-    public void onMessage(long nowNanos, long from, PeerMessage message) {
+    public boolean onMessage(long nowNanos, long from, PeerMessage message) {
         if (message instanceof PeerMessage.LearnerInfo info && info.sid() == from) {
             context.earlyLearners.put(from, info);
         } else {
             context.disconnect(from, TransitionReason.PROTOCOL_VIOLATION);
         }
+        return false;
     }
 
     @Override
@@ -72,17 +73,6 @@ final class LookingState implements RoleState {
             waitingForStorage = false;
             elect(nowNanos);
         }
-    }
-
-    @Override
-    public void onServerInput(long nowNanos, ZabInput input) {
-        if (input instanceof ZabInput.Congestion
-                || input instanceof ZabInput.SyncDone
-                || input instanceof ZabInput.SnapshotProgress
-                || input instanceof ZabInput.SnapshotReceived) {
-            return;
-        }
-        context.trace(input.kind() + " while looking for a leader is dropped");
     }
 
     @Override

@@ -4,7 +4,6 @@ import dev.baton.server.quorum.JointQuorum;
 import dev.baton.server.quorum.Membership;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.ZabConfig.Reconfiguration;
-import dev.baton.server.zab.ZabOutput.Trace.Severity;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.identity.EnsembleRecord;
 import dev.baton.server.zab.log.Zxid;
@@ -73,11 +72,11 @@ final class MemberLists {
     void reportForced(ZabContext context, EnsembleRecord found) {
         Membership kept = parse(found.members());
         if (kept != null && changes != null && isReplaced(kept, changes)) {
-            context.emit(new ZabOutput.Trace(
+            context.ready.reportProblem(
                     Severity.WARN,
                     "the list of members is forced: " + describe(file) + " in place of " + describe(kept)
                             + ". Transactions that only other members have are missing from now on. Remove the option"
-                            + " forceMembers when all members serve."));
+                            + " forceMembers when all members serve.");
         }
     }
 

@@ -14,17 +14,14 @@ sealed interface RoleState permits LookingState, FollowingState, LeadingState {
     /** Handles the end of a quorum connection. {@link ZabContext#connectedPeers} no longer contains the peer. */
     void onPeerDown(long nowNanos, long peer);
 
-    /** Handles a message from an open quorum connection. */
-    void onMessage(long nowNanos, long from, PeerMessage message);
+    /** Handles a message from an open quorum connection. Returns whether it is valid and the server must act on it. */
+    boolean onMessage(long nowNanos, long from, PeerMessage message);
 
     /** Handles a vote of another member that looks for a leader. */
     void onLookingPeer(long nowNanos, long peer);
 
     /** Handles progress of the storage thread. {@link ZabContext} is already up to date. */
     void onPersisted(long nowNanos);
-
-    /** Handles an input from this member's server or driver. */
-    void onServerInput(long nowNanos, ZabInput input);
 
     void onDeadline(long nowNanos);
 

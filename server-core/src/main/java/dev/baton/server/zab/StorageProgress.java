@@ -22,6 +22,10 @@ final class StorageProgress {
         }
     }
 
+    long lastToken() {
+        return lastToken;
+    }
+
     boolean isDurable(long token) {
         return token <= durableToken;
     }

@@ -1,8 +1,11 @@
 package dev.baton.server.zab;
 
+import dev.baton.server.quorum.MajorityQuorum;
 import dev.baton.server.quorum.Membership;
 import dev.baton.server.zab.election.ElectionSettings;
 import dev.baton.server.zab.log.Zxid;
+import java.util.List;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,6 +115,19 @@ public record ZabConfig(
                 Zxid.COUNTER_MAX - 1,
                 null,
                 0);
+    }
+
+    /** Returns the settings of a standalone server: an ensemble of one that never elects and keeps no entries for learners. */
+    public static ZabConfig standalone(long self) {
+        Membership alone = new Membership(MajorityQuorum.of(List.of(self)), new TreeSet<>(), 0, "");
+        return of(self, alone, PING_NANOS_MAX, 1, 1)
+                .withWindow(new WindowLimits(0, 0, 0))
+                .withCounterMax(Long.MAX_VALUE);
+    }
+
+    /** Returns whether these are the settings of a standalone server. Its configuration names no member. */
+    public boolean isStandalone() {
+        return membership.text().isEmpty();
     }
 
     /** Returns a copy with another configuration in force. */

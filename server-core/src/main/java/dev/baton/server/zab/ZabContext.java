@@ -9,6 +9,7 @@ import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.HistoryEnd;
+import dev.baton.server.zab.log.InvariantViolationException;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.ReplicaLog;
 import dev.baton.server.zab.log.Zxid;
@@ -22,16 +23,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state that outlives a phase: the log, the epochs, the tokens of the storage thread, the connections and the
- * election. Phases change it through its methods, which also add the necessary outputs.
+ * election. Phases change it through its methods, which also add the necessary work to {@link Ready}.
  */
 final class ZabContext {
     /** A {@code sync} of a local client, and the zxid that this member must apply before it replies. */
-    private record LocalSync(PeerMessage.Request request, long zxid) {}
+    record LocalSync(PeerMessage.Request request, long zxid) {}
 
     /** Stands for no leader. */
     static final long NOBODY = -1;
 
     final ZabConfig config;
+    final Ready ready;
     final ReplicaLog log;
     final Election election;
     final EnsembleGuard guard;
@@ -54,25 +56,39 @@ final class ZabContext {
      */
     private long overtakenLeader = NOBODY;
 
-    private final ArrayDeque<LocalSync> localSyncs = new ArrayDeque<>();
+    // The server takes these results after each event, so the queues stay short.
+    final ArrayDeque<Long> snapshotRequests = new ArrayDeque<>();
+    final ArrayDeque<PeerCommand.Disconnect> disconnects = new ArrayDeque<>();
+    final ArrayDeque<RoleChange> roleChanges = new ArrayDeque<>();
+
+    /** The syncs that a quorum has confirmed, in the order of their requests. */
+    final ArrayDeque<LocalSync> localSyncs = new ArrayDeque<>();
+
+    /** The token of the last storage operation that builds a new tree, or 0. */
+    long treeToken;
+
+    /** The numbers of learners that this member has synchronised by a snapshot, and by a part of the log. */
+    long snapshotSyncCount;
+
+    long logSyncCount;
+
     private long acceptedEpoch;
     private long currentEpoch;
     private final StorageProgress storage = new StorageProgress();
     private long nowNanos;
-    private ZabOutbox out = new ZabOutbox();
     private @Nullable TransitionReason leaving;
     private long successor = NOBODY;
 
     /** The former leader, if this member left it because of its silence. The next election needs it. */
     private OptionalLong suspect = OptionalLong.empty();
 
-    private boolean halted;
     private Membership active;
     private @Nullable Membership pending;
     private QuorumVerifier quorum;
 
-    ZabContext(ZabConfig config, PersistentZabState state) {
+    ZabContext(ZabConfig config, PersistentZabState state, Ready ready) {
         this.config = config;
+        this.ready = ready;
         this.log = new ReplicaLog(
                 state.history(), config.window().entriesMax(), config.window().bytesMax());
         this.acceptedEpoch = state.acceptedEpoch();
@@ -108,13 +124,11 @@ final class ZabContext {
         send(to, new PeerMessage.Election(own.isConfirmed() ? vote.of(own) : vote));
     }
 
-    /** Begins a step at the time {@code now}. The outputs of the step go into {@code outbox}. */
-    void begin(long now, ZabOutbox outbox) {
+    void setTime(long now) {
         nowNanos = now;
-        out = outbox;
     }
 
-    /** Returns the time of the present step. */
+    /** Returns the time of the present turn. */
     long nowNanos() {
         return nowNanos;
     }
@@ -222,7 +236,7 @@ final class ZabContext {
             election.relayVotes();
         }
         election.configure(inForce, quorum);
-        out.add(new ZabOutput.Configure(inForce, next));
+        ready.add(new EnsembleConfigChange(inForce, next, lists.areByFiles()));
     }
 
     private static boolean sameMembers(Membership one, Membership other) {
@@ -248,6 +262,11 @@ final class ZabContext {
         return storage.isDurable(token);
     }
 
+    /** Treats the storage from now on as one that never completes its last operation. */
+    void failStorage() {
+        storage.next(nowNanos);
+    }
+
     /** Returns whether the storage thread has completed everything. */
     boolean isStorageIdle() {
         return storage.isIdle();
@@ -255,26 +274,31 @@ final class ZabContext {
 
     /**
      * Returns the time at which the storage thread has had work, but has completed nothing, for too long. Returns
-     * {@link Election#NEVER} while it has no work.
+     * {@link Election#NEVER} while it has no work, and on a standalone server, which no other server can replace.
      */
     long storageOverdueAt() {
-        return storage.isIdle() ? Election.NEVER : storage.waitingSince() + config.syncLimitNanos();
+        return storage.isIdle() || config.isStandalone()
+                ? Election.NEVER
+                : storage.waitingSince() + config.syncLimitNanos();
     }
 
     void send(long to, PeerMessage message) {
-        out.add(new ZabOutput.Send(to, message, 0));
+        ready.add(new PeerCommand.Send(to, message));
     }
 
+    /** Sends a message once everything up to {@code token} is durable. */
     void sendAfter(long token, long to, PeerMessage message) {
-        out.add(new ZabOutput.Send(to, message, token));
-    }
-
-    void emit(ZabOutput output) {
-        out.add(output);
+        ready.addAfter(token, new PeerCommand.Send(to, message));
     }
 
     void trace(String event) {
-        out.add(new ZabOutput.Trace(ZabOutput.Trace.Severity.INFO, event));
+        ready.reportProblem(Severity.INFO, event);
+    }
+
+    /** Returns the zxid of this leader's next proposal. A standalone server continues the epoch of its log. */
+    long nextZxid() {
+        long last = log.last();
+        return config.isStandalone() || Zxid.epoch(last) == currentEpoch ? Zxid.next(last) : Zxid.of(currentEpoch, 1);
     }
 
     /** Appends an entry to the log, and takes note of the configuration in it. */
@@ -287,7 +311,7 @@ final class ZabContext {
         }
         long token = storage.next(nowNanos);
         log.append(entry, token);
-        out.add(new ZabOutput.Persist(entry, token));
+        ready.add(new StorageOp.Append(token, entry.zxid(), entry.bytes()));
     }
 
     private HistoryEnd history() {
@@ -320,26 +344,33 @@ final class ZabContext {
         acceptedEpoch = accepted;
         currentEpoch = current;
         long token = storage.next(nowNanos);
-        out.add(new ZabOutput.SetEpochs(accepted, current, token));
+        ready.add(new StorageOp.SetEpochs(token, accepted, current));
         return token;
     }
 
     void truncate(long zxid) {
         reportReplaced(log.history().countBetween(zxid, log.last()), "TRUNC", zxid);
         long token = storage.next(nowNanos);
+        boolean rebuild = log.applied() > zxid;
+        if (rebuild) {
+            treeToken = token;
+        }
         log.truncate(zxid, token);
         dropPendingBehind(zxid);
-        out.add(new ZabOutput.Truncate(zxid, token));
+        ready.add(new StorageOp.Truncate(token, zxid, rebuild));
     }
 
+    /** Replaces log and tree by the snapshot that waits in the storage. */
     void installSnapshot(long zxid) {
-        long floor = log.history().floor();
-        reportReplaced(Zxid.counter(floor) + log.history().countBetween(floor, log.last()), "SNAP", zxid);
-        long token = storage.next(nowNanos);
-        log.reset(zxid, token);
+        if (!config.isStandalone()) {
+            long floor = log.history().floor();
+            reportReplaced(Zxid.counter(floor) + log.history().countBetween(floor, log.last()), "SNAP", zxid);
+        }
+        treeToken = storage.next(nowNanos);
+        log.reset(zxid, treeToken);
         dropPendingBehind(zxid);
         snapshotNeeded = false;
-        out.add(new ZabOutput.InstallSnapshot(zxid, token));
+        ready.add(new StorageOp.InstallSnapshot(treeToken, zxid));
     }
 
     /**
@@ -349,11 +380,11 @@ final class ZabContext {
     private void reportReplaced(long transactions, String by, long zxid) {
         if (transactions > 0) {
             boolean contained = isContainedIn(zxid);
-            out.add(new ZabOutput.Trace(
-                    contained ? ZabOutput.Trace.Severity.INFO : ZabOutput.Trace.Severity.WARN,
+            ready.reportProblem(
+                    contained ? Severity.INFO : Severity.WARN,
                     "the leader's history " + (contained ? "contains" : "replaces") + " transactions=" + transactions
                             + " up to " + Zxid.format(log.last()) + " by=" + by + " at " + Zxid.format(zxid)
-                            + ". Their files are kept in version-2/baton-replaced.* until autopurge removes them."));
+                            + ". Their files are kept in version-2/baton-replaced.* until autopurge removes them.");
         }
     }
 
@@ -367,32 +398,13 @@ final class ZabContext {
                 && Zxid.counter(log.last()) <= Zxid.counter(zxid);
     }
 
+    /** Records that everything up to {@code token} is durable, and releases the messages that waited for that. */
     void persisted(long token) {
+        InvariantViolationException.unless(
+                token <= storage.lastToken(), () -> "the storage reports the unknown token " + token);
+        ready.persisted(token);
         storage.completed(token, nowNanos);
         log.persistedUpTo(token);
-    }
-
-    /** Applies all entries that the tree may have now. Then answers the requests that waited for them. */
-    void deliver() {
-        for (LogEntry entry = log.takeApplicable(); entry != null; entry = log.takeApplicable()) {
-            out.add(new ZabOutput.Commit(entry));
-        }
-        LocalSync first = localSyncs.peek();
-        while (first != null && first.zxid() <= log.applied()) {
-            out.add(new ZabOutput.Synced(first.request(), first.zxid()));
-            localSyncs.remove();
-            first = localSyncs.peek();
-        }
-    }
-
-    /**
-     * Applies the rest of this member's history before it is committed, as a restart would. If a later leader truncates
-     * these entries, the storage rebuilds the tree.
-     */
-    void deliverHistory() {
-        for (LogEntry entry = log.takePersisted(); entry != null; entry = log.takePersisted()) {
-            out.add(new ZabOutput.Commit(entry));
-        }
     }
 
     /** Answers a local client once this member has applied {@code zxid}. */
@@ -403,15 +415,27 @@ final class ZabContext {
     void disconnect(long peer, TransitionReason reason) {
         earlyLearners.remove(peer);
         if (connectedPeers.remove(peer)) {
-            out.add(new ZabOutput.Disconnect(peer, reason));
+            close(peer, reason);
         }
     }
 
-    void role(PeerState role, ZabPhase phase, long leader, long epoch, TransitionReason reason) {
-        out.add(new ZabOutput.RoleChanged(role, phase, leader, epoch, reason));
+    /** Closes the quorum connection to a peer, or cancels the attempt to open it. */
+    void close(long peer, TransitionReason reason) {
+        PeerCommand.Disconnect command = new PeerCommand.Disconnect(peer, reason);
+        ready.forget(peer);
+        ready.add(command);
+        disconnects.add(command);
     }
 
-    /** Ends the phase after the present input, and begins an election. The first reason counts. */
+    void role(PeerState role, ZabPhase phase, long leader, long epoch, TransitionReason reason) {
+        RoleChange change = new RoleChange(role, phase, leader, epoch, reason);
+        roleChanges.add(change);
+        if (!config.isStandalone()) {
+            ready.reportRole(change);
+        }
+    }
+
+    /** Ends the phase after the present event, and begins an election. The first reason counts. */
     void leave(TransitionReason reason) {
         if (leaving == null) {
             leaving = reason;
@@ -475,20 +499,5 @@ final class ZabContext {
         TransitionReason reason = leaving;
         leaving = null;
         return reason;
-    }
-
-    /** Stops this member. The process must end. */
-    void halt(TransitionReason reason, String detail) {
-        halted = true;
-        out.add(new ZabOutput.Halt(reason, detail));
-    }
-
-    boolean isHalted() {
-        return halted;
-    }
-
-    /** Drops the requests of the phase that ends. They get no reply. */
-    void dropPendingSyncs() {
-        localSyncs.clear();
     }
 }

@@ -8,13 +8,15 @@ import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.election.Vote;
 import dev.baton.server.zab.log.InvariantViolationException;
+import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of an ensemble as a state machine: it takes inputs and gives outputs.
+ * One member of an ensemble as a state machine. It has one method for each event, and adds its work to a {@link Ready}.
+ * A standalone server is an ensemble of one that begins as its leader.
  *
  * <table>
  * <caption>Changes of phase.</caption>
@@ -38,82 +40,326 @@ import org.jspecify.annotations.Nullable;
  *     <td>Looking, without a vote until the disk has completed everything.</td></tr>
  * <tr><td>any but Looking</td><td>Too many bytes wait for the disk.</td>
  *     <td>Looking, without a vote until the disk has completed everything.</td></tr>
- * <tr><td>any</td><td>The storage has failed.</td><td>Halted.</td></tr>
+ * <tr><td>any</td><td>The storage has failed.</td><td>Looking, without a vote.</td></tr>
  * </table>
  *
- * <p><b>Duties of the driver</b>
+ * <p><b>Duties of the caller</b>
  *
  * <ul>
  *   <li>Only one thread at a time may use this object.
- *   <li>The driver executes the outputs of each {@link #step} in order. It executes them before the next step if that
- *       depends on them.
- *   <li>One storage thread executes {@link ZabOutput.Persist}, {@link ZabOutput.SetEpochs}, {@link ZabOutput.Truncate}
- *       and {@link ZabOutput.InstallSnapshot} in order. After a crash, none of them may be visible without all earlier
- *       ones.
- *   <li>The driver reports their tokens by {@link ZabInput.Persisted}. One report covers all earlier tokens.
- *   <li>Each {@link ZabOutput.Send} goes through a {@link DurableSendQueue}.
- *   <li>The driver sends {@link ZabInput.Deadline} when {@link #nextDeadlineNanos()} has passed. Additional ones do no
- *       harm.
+ *   <li>This class never calls the server. While {@link #takeProgress()} returns true, the server takes the results by
+ *       the {@code poll} methods, in the order in which they stand here.
+ *   <li>One storage thread executes the {@link StorageOp}s in order. After a crash, none of them may be visible without
+ *       all earlier ones.
+ *   <li>The caller calls {@link #deadline()} when {@link #nextDeadlineNanos()} has passed. Additional calls do no harm.
+ *   <li>An {@link InvariantViolationException} means a defect of this member. The caller must not use it any more.
  * </ul>
  */
 public final class ZabMachine {
     private final ZabContext context;
     private RoleState phase;
-    private boolean started;
+    private boolean progress;
     private long highestEpochSeen;
 
     /**
      * Creates a member that has not started yet.
      *
      * @param state the state on the disk. The caller must not use its history any more
+     * @param ready receives the work for the disk and for the connections
      */
-    public ZabMachine(ZabConfig config, PersistentZabState state) {
-        context = new ZabContext(config, state);
-        phase = new LookingState(context, TransitionReason.START);
+    public ZabMachine(ZabConfig config, PersistentZabState state, Ready ready) {
+        context = new ZabContext(config, state, ready);
+        phase = config.isStandalone()
+                ? new LeadingState(context, TransitionReason.START)
+                : new LookingState(context, TransitionReason.START);
         highestEpochSeen = state.currentEpoch();
     }
 
-    /**
-     * Handles one input.
-     *
-     * @param nowNanos the present time, which must never go back
-     * @param out receives the outputs
-     * @throws InvariantViolationException if this member has a fault, or the input is impossible. The caller must not
-     *     use this member any more
-     */
-    public void step(ZabInput input, long nowNanos, ZabOutbox out) {
-        if (context.isHalted() || started == (input.kind() == ZabInput.Kind.START)) {
-            return;
-        }
-        context.begin(nowNanos, out);
-        dispatch(input, nowNanos);
-        if (!context.isHalted()) {
-            settle(nowNanos);
-            context.deliver();
-        }
+    // ---- time and storage ----
+
+    /** Sets the time of the following events. It must never go back. */
+    public void setTime(long nowNanos) {
+        context.setTime(nowNanos);
     }
 
-    /** Returns the time at which this member needs a {@link ZabInput.Deadline}, or {@link Long#MAX_VALUE} for never. */
+    /** Starts the member. This is the first event, and comes once. */
+    public void start() {
+        context.election.awaitVoters(now(), context.config.initLimitNanos());
+        context.lists.reportForced(context, context.guard.found());
+        phase.enter(now());
+        settle();
+    }
+
+    /** Returns the time at which this member needs {@link #deadline()}, or {@link Long#MAX_VALUE} for never. */
     public long nextDeadlineNanos() {
-        if (context.isHalted() || !started) {
-            return Election.NEVER;
-        }
         return phase instanceof LookingState
                 ? phase.deadlineNanos()
                 : Math.min(phase.deadlineNanos(), context.storageOverdueAt());
     }
 
-    /** Returns whether this member leads and accepts proposals. */
-    public boolean isServingLeader() {
-        return !context.isHalted() && phase instanceof LeadingState leading && leading.takesProposals();
+    /** Handles the time limits that have passed. */
+    public void deadline() {
+        if (!(phase instanceof LookingState) && now() >= context.storageOverdueAt()) {
+            context.leave(TransitionReason.STORAGE_BEHIND);
+        } else {
+            phase.onDeadline(now());
+        }
+        settle();
     }
 
-    /** Returns the zxid of the next proposal. Callers may ask only while {@link #isServingLeader()}. */
+    /** Continues after the storage has completed everything up to a token. */
+    public void persisted(long token) {
+        context.persisted(token);
+        phase.onPersisted(now());
+        settle();
+    }
+
+    /** Records that the storage has deleted log files up to this zxid. A snapshot contains their transactions. */
+    public void purged(long zxid) {
+        context.log.forgetUpTo(zxid);
+    }
+
+    /**
+     * Leaves the ensemble after a failure of the disk. This member then neither leads, follows nor votes, because its
+     * promises may be lost (ZOOKEEPER-2247, 3701).
+     */
+    public void storageFailed() {
+        context.failStorage();
+        context.leave(TransitionReason.STORAGE_FAILED);
+        settle();
+    }
+
+    // ---- other members ----
+
+    /** Handles a new connection. Each peer has at most one of each type. */
+    public void peerUp(long peer, PeerConnectionType type) {
+        if (type == PeerConnectionType.ELECTION) {
+            context.election.onReachable(now(), peer);
+        } else if (context.connectedPeers.add(peer)) {
+            phase.onPeerUp(now(), peer);
+        }
+        settle();
+    }
+
+    /** Handles the end of a connection, or of an attempt to connect, that this member has not caused. */
+    public void peerDown(long peer, PeerConnectionType type) {
+        if (type == PeerConnectionType.ELECTION) {
+            context.election.onUnreachable(now(), peer);
+        } else {
+            context.ready.forget(peer);
+            context.connectedPeers.remove(peer);
+            phase.onPeerDown(now(), peer);
+        }
+        settle();
+    }
+
+    /**
+     * Handles a message of a peer. Each role checks the message before it changes anything, so no message can stop this
+     * member.
+     *
+     * @return whether the server must act on it. These messages are forwarded writes, revalidations of sessions with
+     *     their replies, and sessions in a {@link PeerMessage.Pong}
+     */
+    public boolean received(long peer, PeerMessage message) {
+        boolean forServer = false;
+        if (message instanceof PeerMessage.Election election) {
+            onNotification(peer, election.notification(), now());
+        } else if (context.connectedPeers.contains(peer)) {
+            forServer = phase.onMessage(now(), peer, message);
+        }
+        settle();
+        return forServer;
+    }
+
+    /** Closes the quorum connection to a peer that has sent a transaction with a defect. */
+    public void refuse(long peer, String defect) {
+        if (context.connectedPeers.contains(peer)) {
+            context.guard.report(
+                    Severity.ERROR,
+                    "refused " + peer,
+                    "member " + peer + " sent what no member may send, and its connection is closed: " + defect);
+            disconnect(peer, TransitionReason.PROTOCOL_VIOLATION);
+        }
+    }
+
+    /** Closes the quorum connection to a peer, and continues without it. */
+    public void disconnect(long peer, TransitionReason reason) {
+        context.disconnect(peer, reason);
+        phase.onPeerDown(now(), peer);
+        settle();
+    }
+
+    /** Records whether many bytes wait for a learner's connection. While they do, the leader sends nothing more. */
+    public void congested(long peer, boolean congested) {
+        if (phase instanceof LeadingState leading) {
+            leading.onCongestion(now(), peer, congested);
+            settle();
+        }
+    }
+
+    /**
+     * Continues with a learner whose connection has taken a snapshot or a part of the log.
+     *
+     * @param zxid the last entry sent, or the zxid of the snapshot
+     * @param ok false if the data are incomplete; the leader then closes the connection
+     */
+    public void transferEnded(long peer, long zxid, boolean ok) {
+        if (phase instanceof LeadingState leading) {
+            leading.onTransferEnded(now(), peer, zxid, ok);
+            settle();
+        }
+    }
+
+    /** Records that another part of the leader's snapshot has arrived, perhaps the last one. */
+    public void snapshotProgress(long peer, boolean complete) {
+        if (phase instanceof FollowingState following) {
+            following.onSnapshotProgress(now(), peer, complete);
+        }
+    }
+
+    /** Installs the leader's snapshot, which the storage has received and checked. */
+    public void snapshotReceived(long peer, long zxid) {
+        if (phase instanceof FollowingState following) {
+            following.onSnapshotReceived(now(), peer, zxid);
+            settle();
+        }
+    }
+
+    // ---- requests of the server ----
+
+    /** Proposes a transaction with the zxid {@link #nextZxid()}. Callers may do so only while {@link #isServingLeader()}. */
+    public void propose(LogEntry entry) {
+        servingLeader().propose(now(), entry);
+        settle();
+    }
+
+    /** Sends a message to the leader. Drops it unless this member serves as a learner. */
+    public void forward(PeerMessage message) {
+        if (phase instanceof FollowingState following) {
+            following.forward(message);
+        }
+    }
+
+    /** Sends a message to a learner. Drops it unless this member leads that learner. */
+    public void reply(long learner, PeerMessage message) {
+        if (phase instanceof LeadingState leading) {
+            leading.reply(learner, message);
+        }
+    }
+
+    /** Records sessions whose clients this learner has heard. The leader receives them with the next reply to a ping. */
+    public void touch(List<SessionTouch> sessions) {
+        if (phase instanceof FollowingState following) {
+            following.touch(sessions);
+        }
+    }
+
+    /** Begins the sync of a client. {@link #pollSync()} returns it, unless this member changes its role before. */
+    public void sync(PeerMessage.Request request) {
+        if (phase instanceof LeadingState leading) {
+            leading.sync(now(), request);
+        } else if (phase instanceof FollowingState following) {
+            following.sync(request);
+        }
+        settle();
+    }
+
+    /** Moves the leadership to another member, and reports the result to the operator. */
+    public void moveLeader(long to) {
+        if (isServingLeader()) {
+            servingLeader().moveTo(now(), to);
+            settle();
+        } else {
+            context.ready.reportLeaderMove(to, "This leader cannot accept writes now.");
+        }
+    }
+
+    /** Replaces all data of a standalone server by the snapshot that waits in the storage, with a later zxid. */
+    public void restore(long zxid) {
+        InvariantViolationException.unless(isStandalone(), () -> "only a standalone server restores a snapshot");
+        servingLeader().restore(zxid);
+        settle();
+    }
+
+    // ---- results for the server ----
+
+    /** Returns whether an event since the last call may have left results. */
+    public boolean takeProgress() {
+        boolean taken = progress;
+        progress = false;
+        return taken;
+    }
+
+    /** Takes a learner that needs a snapshot of the tree. {@link #transferEnded} must follow, unless it disconnects. */
+    public @Nullable Long pollSnapshotRequest() {
+        return context.snapshotRequests.poll();
+    }
+
+    /** Takes a quorum connection that this member has closed. */
+    public PeerCommand.@Nullable Disconnect pollDisconnect() {
+        return context.disconnects.poll();
+    }
+
+    /**
+     * Takes the next entry for the tree. Entries come in order, and they are committed. There is one exception: a new
+     * leader applies its whole history if a learner needs a snapshot.
+     */
+    public @Nullable LogEntry pollEntry() {
+        return context.log.takeApplicable();
+    }
+
+    /** Takes the oldest sync, if the tree has received everything that was committed before it. */
+    public PeerMessage.@Nullable Request pollSync() {
+        ZabContext.LocalSync first = context.localSyncs.peek();
+        return first != null && first.zxid() <= context.log.applied()
+                ? context.localSyncs.remove().request()
+                : null;
+    }
+
+    /** Takes the next change of role or phase. The syncs that still wait get no reply. */
+    public @Nullable RoleChange pollRoleChange() {
+        RoleChange change = context.roleChanges.poll();
+        if (change != null) {
+            context.localSyncs.clear();
+        }
+        return change;
+    }
+
+    // ---- queries ----
+
+    /** Returns the number of this member. */
+    public long self() {
+        return context.self();
+    }
+
+    /** Returns whether this is a standalone server. */
+    public boolean isStandalone() {
+        return context.config.isStandalone();
+    }
+
+    /** Returns whether this member leads and accepts proposals. */
+    public boolean isServingLeader() {
+        return phase instanceof LeadingState leading && leading.takesProposals();
+    }
+
+    /** Returns the zxid of the next proposal. It is valid only while {@link #isServingLeader()}. */
     public long nextZxid() {
-        InvariantViolationException.unless(isServingLeader(), () -> "only a serving leader numbers transactions");
-        long last = context.log.last();
-        long epoch = context.currentEpoch();
-        return Zxid.epoch(last) == epoch ? last + 1 : Zxid.of(epoch, 1);
+        return context.nextZxid();
+    }
+
+    /** Returns the token of the last storage operation that builds a new tree, or 0 if there was none. */
+    public long treeToken() {
+        return context.treeToken;
+    }
+
+    /** Returns how many learners this member has synchronised by a snapshot. */
+    public long snapshotSyncCount() {
+        return context.snapshotSyncCount;
+    }
+
+    /** Returns how many learners this member has synchronised by a part of the log. */
+    public long logSyncCount() {
+        return context.logSyncCount;
     }
 
     /** Returns the number of voters that are connected to this leader. */
@@ -140,10 +386,10 @@ public final class ZabMachine {
     }
 
     /** Returns the learners that are connected to this leader, by their numbers. */
-    public List<LearnerStatus> learners(long nowNanos) {
+    public List<LearnerStatus> learners() {
         return phase instanceof LeadingState leading
                 ? leading.learners().all().stream()
-                        .map(learner -> learner.status(context.log.history(), nowNanos))
+                        .map(learner -> learner.status(context.log.history(), now()))
                         .toList()
                 : List.of();
     }
@@ -173,20 +419,19 @@ public final class ZabMachine {
         return phase instanceof LeadingState leading && leading.move().isRunning();
     }
 
-    /**
-     * Returns why this member cannot move the leadership to another one now, or null if it can.
-     *
-     * @param nowNanos the present time
-     */
-    public @Nullable String moveRefusal(long member, long nowNanos) {
+    /** Returns why this member cannot move the leadership to another one now, or null if it can. */
+    public @Nullable String moveRefusal(long member) {
+        if (isStandalone()) {
+            return "A standalone server has no other members.";
+        }
         return isServingLeader()
-                ? ((LeadingState) phase).move().refusal(member, nowNanos)
+                ? servingLeader().move().refusal(member, now())
                 : "This member does not lead, or it cannot accept writes now.";
     }
 
     /** Returns the follower that can take over the leadership with the least delay, or -1 if there is none. */
-    public long bestFollower(long nowNanos) {
-        return isServingLeader() ? ((LeadingState) phase).move().bestFollower(nowNanos) : ZabContext.NOBODY;
+    public long bestFollower() {
+        return isServingLeader() ? servingLeader().move().bestFollower(now()) : ZabContext.NOBODY;
     }
 
     /** Returns the members without which no leader can be elected, because others have lost data. */
@@ -218,8 +463,9 @@ public final class ZabMachine {
         return context.acceptedEpoch();
     }
 
+    /** Returns the epoch of the history. For a standalone server, this is the epoch of its last transaction. */
     public long currentEpoch() {
-        return context.currentEpoch();
+        return isStandalone() ? Zxid.epoch(context.log.last()) : context.currentEpoch();
     }
 
     /** Throws an exception if an invariant does not hold. The check is fast enough for production. */
@@ -232,9 +478,7 @@ public final class ZabMachine {
                 context.currentEpoch() >= highestEpochSeen,
                 () -> "current epoch fell from " + highestEpochSeen + " to " + context.currentEpoch());
         highestEpochSeen = context.currentEpoch();
-        if (!context.isHalted()) {
-            phase.verify();
-        }
+        phase.verify();
     }
 
     @Override
@@ -243,85 +487,15 @@ public final class ZabMachine {
                 + context.currentEpoch() + " " + context.log;
     }
 
-    private void dispatch(ZabInput input, long now) {
-        switch (input.kind()) {
-            case START -> {
-                started = true;
-                context.election.awaitVoters(now, context.config.initLimitNanos());
-                context.lists.reportForced(context, context.guard.found());
-                if (context.pending() != null || context.lists.areByFiles()) {
-                    context.emit(new ZabOutput.Configure(context.active(), context.pending()));
-                }
-                phase.enter(now);
-            }
-            case PEER_UP -> onPeerUp((ZabInput.PeerUp) input, now);
-            case PEER_DOWN -> onPeerDown((ZabInput.PeerDown) input, now);
-            case FROM_PEER -> onMessage((ZabInput.FromPeer) input, now);
-            case PERSISTED -> {
-                context.persisted(((ZabInput.Persisted) input).token());
-                phase.onPersisted(now);
-            }
-            case STORAGE_FAILED -> halt(TransitionReason.STORAGE_FAILED, ((ZabInput.StorageFailed) input).reason());
-            case LOG_PURGED -> context.log.forgetUpTo(((ZabInput.LogPurged) input).zxid());
-            case CONGESTION,
-                    PROPOSE,
-                    SYNC,
-                    RELAY,
-                    SESSIONS_TOUCHED,
-                    SYNC_DONE,
-                    SNAPSHOT_PROGRESS,
-                    SNAPSHOT_RECEIVED,
-                    MOVE_LEADER -> phase.onServerInput(now, input);
-            case DEADLINE -> {
-                if (!(phase instanceof LookingState) && now >= context.storageOverdueAt()) {
-                    context.leave(TransitionReason.STORAGE_BEHIND);
-                } else {
-                    phase.onDeadline(now);
-                }
-            }
-        }
+    // ---- changes of the role ----
+
+    private long now() {
+        return context.nowNanos();
     }
 
-    private void onPeerUp(ZabInput.PeerUp input, long now) {
-        if (input.connectionType() == PeerConnectionType.ELECTION) {
-            context.election.onReachable(now, input.peer());
-        } else if (context.connectedPeers.add(input.peer())) {
-            phase.onPeerUp(now, input.peer());
-        }
-    }
-
-    private void onPeerDown(ZabInput.PeerDown input, long now) {
-        if (input.connectionType() == PeerConnectionType.ELECTION) {
-            context.election.onUnreachable(now, input.peer());
-        } else {
-            context.connectedPeers.remove(input.peer());
-            phase.onPeerDown(now, input.peer());
-        }
-    }
-
-    /**
-     * Handles a message of a peer. Each step checks the message before it changes anything, so no message can stop this
-     * member. An exception means a defect of this member.
-     */
-    private void onMessage(ZabInput.FromPeer input, long now) {
-        if (input.message() instanceof PeerMessage.Election election) {
-            onNotification(input.peer(), election.notification(), now);
-        } else if (context.connectedPeers.contains(input.peer())) {
-            if (input.defect() == null) {
-                phase.onMessage(now, input.peer(), input.message());
-            } else {
-                refuse(input.peer(), input.defect(), now);
-            }
-        }
-    }
-
-    private void refuse(long peer, String defect, long now) {
-        context.guard.report(
-                ZabOutput.Trace.Severity.ERROR,
-                "refused " + peer,
-                "member " + peer + " sent what no member may send, and its connection is closed: " + defect);
-        context.disconnect(peer, TransitionReason.PROTOCOL_VIOLATION);
-        phase.onPeerDown(now, peer);
+    private LeadingState servingLeader() {
+        InvariantViolationException.unless(isServingLeader(), () -> "this member is no serving leader");
+        return (LeadingState) phase;
     }
 
     private void onNotification(long from, Notification notification, long now) {
@@ -359,23 +533,20 @@ public final class ZabMachine {
     }
 
     /**
-     * Changes the phase until the present one continues. Several changes are possible: an election with only one member
+     * Ends an event: changes the phase until the present one continues. Several changes are possible: an election with only one member
      * ends at once.
      */
-    private void settle(long now) {
+    private void settle() {
+        long now = now();
+        progress = true;
         boolean changed = true;
         while (changed) {
             changed = false;
             TransitionReason reason = context.takeLeaving();
             if (reason != null) {
                 long successor = context.takeSuccessor();
-                if (reason == TransitionReason.RECONFIGURED || reason == TransitionReason.LEADER_MOVED) {
-                    // The clients whose writes are committed get their replies.
-                    context.deliver();
-                }
                 phase.exit(reason);
                 disconnectAll(reason);
-                context.dropPendingSyncs();
                 changeTo(
                         successor == ZabContext.NOBODY ? new LookingState(context, reason) : under(successor, reason),
                         now);
@@ -398,7 +569,7 @@ public final class ZabMachine {
         SortedSet<Long> awaited = context.election.awaitedTransactions();
         if (!awaited.isEmpty() && context.election.hasAwaitedVoters(now)) {
             context.guard.report(
-                    ZabOutput.Trace.Severity.WARN,
+                    Severity.WARN,
                     "awaited",
                     "this member has no data, and waits for those of members " + awaited + ". Start these members. If"
                             + " their data are lost, restart this member to begin without them.");
@@ -409,11 +580,11 @@ public final class ZabMachine {
         SortedSet<Long> unheard = context.election.unheardVoters();
         boolean begins = result.role() == PeerState.LEADING && Election.isWithoutData(result.vote());
         if (begins && !unheard.isEmpty() && context.election.hasAwaitedVoters(now)) {
-            context.emit(new ZabOutput.Trace(
-                    ZabOutput.Trace.Severity.WARN,
+            context.ready.reportProblem(
+                    Severity.WARN,
                     "a new ensemble without data begins, and members " + unheard + " were not heard for initLimit. If"
                             + " one of them has data, stop all members, move the directories version-2 of the others"
-                            + " away, and start all of them."));
+                            + " away, and start all of them.");
         }
     }
 
@@ -449,15 +620,5 @@ public final class ZabMachine {
             context.disconnect(peer, reason);
         }
         context.earlyLearners.clear();
-    }
-
-    /**
-     * Stops this member after a failure of its disk. It must not lead, follow or vote, because its promises may be lost
-     * (ZOOKEEPER-2247, 3701).
-     */
-    private void halt(TransitionReason reason, String detail) {
-        phase.exit(reason);
-        disconnectAll(reason);
-        context.halt(reason, detail);
     }
 }

@@ -1,12 +1,12 @@
 /**
- * The ZAB core: {@link dev.baton.server.zab.ZabMachine} is one member of an ensemble as a pure state machine. It takes
- * {@link dev.baton.server.zab.ZabInput}s and gives {@link dev.baton.server.zab.ZabOutput}s. It has no threads, clocks,
- * sockets or files. A transaction is a number and some bytes to it, and it never reads the bytes.
+ * The ZAB core: {@link dev.baton.server.zab.ZabMachine} is one member of an ensemble as a pure state machine. It has one
+ * method for each event, and adds its work to a {@link dev.baton.server.zab.Ready}. It has no threads, clocks, sockets
+ * or files. A transaction is a number and some bytes to it, and it never reads the bytes.
  *
- * <p>{@link dev.baton.server.zab.ZabMachine} describes the phases and the duties of the driver.
+ * <p>{@link dev.baton.server.zab.ZabMachine} describes the phases and the duties of the caller.
  *
- * <p>Some steps must wait until something is durable, so that a crash cannot reverse their order. Either the step has
- * an {@code after} token, or the storage thread keeps the order:
+ * <p>Some steps must wait until something is durable, so that a crash cannot reverse their order. Either the message
+ * waits for a token in {@code Ready}, or the storage thread keeps the order:
  *
  * <table>
  * <caption>What must be durable first, and what would happen otherwise</caption>

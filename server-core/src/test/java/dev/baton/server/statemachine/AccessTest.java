@@ -275,7 +275,7 @@ class AccessTest {
         AclId subject = new AclId("x509", "CN=client,O=Example");
         ClientChannel channel = new ClientChannel(
                 99, new RemoteClient(dev.baton.server.auth.IpAddress.of(new byte[4]), 1, List.of(subject)));
-        server.step(new ServerInput.ClientOpened(channel));
+        server.step(s -> s.opened(channel));
         TestClient tls = new TestClient(server, channel);
         tls.connect(10_000);
         tls.ok(new Auth.Request(0, "x509", null));

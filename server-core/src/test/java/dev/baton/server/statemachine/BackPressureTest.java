@@ -109,7 +109,7 @@ class BackPressureTest {
         assertThat(server.pauses).containsExactly(a.channel);
         assertThat(a.channel.outboundBytes()).isBetween((long) SOFT, SOFT + 5_000L);
         assertThat(a.receive()).hasSize(3);
-        server.step(new ServerInput.ClientDrained(a.channel));
+        server.step(s -> s.drained(a.channel));
         assertThat(server.resumes).contains(a.channel);
         assertThat(a.receive()).hasSize(3);
         assertThat(a.closed()).isFalse();
@@ -138,7 +138,7 @@ class BackPressureTest {
         assertThat(b.create("/meanwhile")).isEqualTo("/meanwhile");
         for (TestClient client : slow) {
             assertThat(client.receive()).hasSize(3);
-            server.step(new ServerInput.ClientDrained(client.channel));
+            server.step(s -> s.drained(client.channel));
         }
         assertThat(server.resumes).hasSize(slow.size());
     }
@@ -161,7 +161,7 @@ class BackPressureTest {
                     .filter(frame -> frame.body() instanceof GetData.Response)
                     .forEach(frame ->
                             assertThat(frame.<GetData.Response>as().data()).hasSize(4_000));
-            server.step(new ServerInput.ClientDrained(a.channel));
+            server.step(s -> s.drained(a.channel));
         }
         server.persist();
         assertThat(server.lastAppended()).isEqualTo(last + 1);

@@ -83,9 +83,9 @@ class ChaosTest {
         } else if (dice < 93) {
             take(client);
         } else if (dice < 95) {
-            server.step(ServerInput.Deadline.INSTANCE);
+            server.step(Server::deadline);
         } else if (dice < 96) {
-            server.step(new ServerInput.ExpireSession(client.id()));
+            server.step(s -> s.expire(client.id()));
         } else if (dice < 97) {
             replace(client, random.nextBoolean());
         } else if (client.closed()) {
@@ -138,7 +138,7 @@ class ChaosTest {
     private void take(TestClient client) {
         check(client);
         if (!client.closed()) {
-            server.step(new ServerInput.ClientDrained(client.channel));
+            server.step(s -> s.drained(client.channel));
         }
     }
 

@@ -6,6 +6,7 @@ import dev.baton.server.auth.AccessControl;
 import dev.baton.server.auth.AuthPolicy;
 import dev.baton.server.auth.Identities;
 import dev.baton.server.op.Handlers;
+import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.watch.WatchManager;
 import dev.baton.wire.op.Ping;
@@ -15,24 +16,15 @@ import org.junit.jupiter.api.Test;
 class FailedReadTest {
     @Test
     void aFailedReadEndsItsConnectionWithoutAReply() {
-        TurnContext turn = new TurnContext();
-        ServerOutbox out = new ServerOutbox();
-        turn.begin(1, 1);
-        turn.use(out);
-        DataTree tree = new DataTree();
+        ServerContext context = new ServerContext(TestServer.config(), RecoveredState.empty());
+        ServerOutbox out = context.out;
+        DataTree tree = context.tree;
         AccessControl access = new AccessControl(AuthPolicy.DEFAULTS);
         WatchManager watches = new WatchManager(tree, access, (type, count) -> {});
-        ClientConnections connections = new ClientConnections(turn);
-        ReplyWriter replies = new ReplyWriter(
-                ServerLimits.DEFAULTS,
-                turn,
-                tree,
-                new Handlers(tree, access, watches),
-                connections,
-                new ServerCounters());
+        ReplyWriter replies = new ReplyWriter(context, new Handlers(tree, access, watches));
         ClientChannel channel = new ClientChannel(1, RemoteClient.of(new byte[] {127, 0, 0, 1}, 40_000));
         ClientConnection connection = new ClientConnection(channel, 1, Identities.SERVER, watches, replies, 1);
-        connections.add(connection);
+        context.connections.add(connection);
         replies.read(connection, 1, new Ping.Request(), Identities.SERVER, 1);
         int earlier = channel.out().size();
 

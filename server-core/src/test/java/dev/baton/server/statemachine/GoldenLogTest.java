@@ -52,7 +52,7 @@ class GoldenLogTest {
     void preparesTheSameTransactions(boolean oneByOne) {
         TestServer server = new TestServer(TestServer.config());
         server.wallMillis = ID_CLOCK;
-        server.step(ServerInput.Deadline.INSTANCE);
+        server.step(Server::deadline);
         List<byte[]> wanted = StorageVectors.logEntries();
         Map<Long, TestClient> clients = new HashMap<>();
         for (byte[] bytes : wanted) {

@@ -138,7 +138,7 @@ class GoldenReplayTest {
             }
             TestClient client = server.open();
             clients.put(label, client);
-            client.server.step(new ServerInput.ClientConnect(client.channel, connectRequest(vector)));
+            client.server.step(s -> s.connect(client.channel, connectRequest(vector)));
             List<byte[]> frames = client.receiveBytes();
             if (vector.get("reply").isTextual()) {
                 assertThat(frames).as(label).isEmpty();
@@ -196,7 +196,7 @@ class GoldenReplayTest {
         for (JsonNode vector : ClientVectors.file("connect").get("connect")) {
             if (vector.get("label").asText().equals(label)) {
                 TestClient client = server.open();
-                server.step(new ServerInput.ClientConnect(client.channel, connectRequest(vector)));
+                server.step(s -> s.connect(client.channel, connectRequest(vector)));
                 assertThat(client.receiveBytes())
                         .containsExactly(ClientVectors.hex(
                                 vector.get("reply").get("frame_hex").asText()));

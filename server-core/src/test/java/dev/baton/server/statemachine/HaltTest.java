@@ -1,6 +1,7 @@
 package dev.baton.server.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.wire.op.Exists;
 import org.junit.jupiter.api.Test;
@@ -13,11 +14,11 @@ class HaltTest {
     void aFailedStorageStopsTheNodeForGood() {
         server.autoPersist = false;
         client.send(TestClient.createRequest("/a", 0));
-        server.step(new ServerInput.StorageFailed("disk full"));
-        assertThat(server.halt.reason()).contains("disk full");
+        server.step(s -> s.storageFailed("disk full"));
+        assertThat(server.halt).contains("disk full");
         assertThat(client.closeReason()).isEqualTo(CloseReason.HALTED);
         long last = server.lastAppended();
-        server.stepOnly(new ServerInput.Persisted(last));
+        server.persistUpTo(last);
         client.send(new Exists.Request("/", false));
         assertThat(client.receive()).isEmpty();
         assertThat(server.server.nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
@@ -26,9 +27,7 @@ class HaltTest {
     }
 
     @Test
-    void aBrokenInvariantStopsTheNodeWithItsEvidence() {
-        server.stepOnly(new ServerInput.Persisted(99));
-        assertThat(server.halt.reason()).contains("PERSISTED");
-        assertThat(server.halt.cause()).hasMessageContaining("0x63");
+    void aBrokenInvariantThrowsWithItsEvidence() {
+        assertThatThrownBy(() -> server.stepOnly(s -> s.persisted(99))).hasMessageContaining("token 99");
     }
 }

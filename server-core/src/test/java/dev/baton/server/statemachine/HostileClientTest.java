@@ -47,9 +47,6 @@ class HostileClientTest {
         server.autoPersist = false;
         for (int i = 0; i < STEPS; i++) {
             act();
-            if (server.halt != null) {
-                throw new AssertionError(server.halt.reason(), server.halt.cause());
-            }
         }
         server.autoPersist = true;
         server.run(100_000);
@@ -74,12 +71,12 @@ class HostileClientTest {
             return;
         }
         switch (random.nextInt(30)) {
-            case 0 -> server.stepOnly(new ServerInput.ClientConnect(channel, records.any(ConnectRequest.class)));
-            case 1 -> server.stepOnly(new ServerInput.ClientClosed(channel));
-            case 2 -> server.stepOnly(new ServerInput.ClientDrained(channel));
-            case 3 -> server.stepOnly(new ServerInput.ClientMalformed(channel, random.nextInt(), random.nextInt(120)));
-            case 4 -> server.stepOnly(new ServerInput.ClientProof(channel, 1, records.any(SaslStep.class)));
-            case 5 -> server.stepOnly(new ServerInput.ClientProof(channel, 1, records.any(ProviderAnswer.class)));
+            case 0 -> server.stepOnly(s -> s.connect(channel, records.any(ConnectRequest.class)));
+            case 1 -> server.stepOnly(s -> s.closed(channel));
+            case 2 -> server.stepOnly(s -> s.drained(channel));
+            case 3 -> server.stepOnly(s -> s.malformed(channel, random.nextInt(), random.nextInt(120)));
+            case 4 -> server.stepOnly(s -> s.checked(channel, 1, records.any(SaslStep.class)));
+            case 5 -> server.stepOnly(s -> s.checked(channel, 1, records.any(ProviderAnswer.class)));
             case 6 -> server.run(random.nextInt(5_000));
             case 7 -> server.slice();
             case 8, 9, 10, 11 -> server.persist();
@@ -92,7 +89,7 @@ class HostileClientTest {
         int xid = random.nextInt(20) - 8;
         server.stepOnly(
                 request == null
-                        ? new ServerInput.ClientMalformed(channel, xid, OpCode.CREATE.code())
-                        : new ServerInput.ClientRequest(channel, xid, request));
+                        ? s -> s.malformed(channel, xid, OpCode.CREATE.code())
+                        : s -> s.request(channel, xid, request));
     }
 }

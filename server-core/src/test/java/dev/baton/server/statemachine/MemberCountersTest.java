@@ -3,8 +3,8 @@ package dev.baton.server.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.statemachine.ServerView.Summary;
+import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.TransitionReason;
-import dev.baton.server.zab.ZabOutput;
 import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.election.PeerState;
 import java.util.concurrent.TimeUnit;
@@ -18,8 +18,7 @@ class MemberCountersTest {
 
     private void role(PeerState role, ZabPhase phase, long millis) {
         counters.role(
-                new ZabOutput.RoleChanged(role, phase, 1, 1, TransitionReason.PROGRESS),
-                TimeUnit.MILLISECONDS.toNanos(millis));
+                new RoleChange(role, phase, 1, 1, TransitionReason.PROGRESS), TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     private void proposed(int counter, long millis) {

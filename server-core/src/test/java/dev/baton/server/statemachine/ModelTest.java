@@ -188,7 +188,7 @@ class ModelTest {
         TestClient client = clients.get(who);
         long zxid = server.lastAppended() + 1;
         model.closeSession(client.id(), zxid);
-        server.step(new ServerInput.ExpireSession(client.id()));
+        server.step(s -> s.expire(client.id()));
         server.persist();
         collect();
         assertThat(client.closeReason()).isEqualTo(CloseReason.SESSION_EXPIRED);

@@ -5,15 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.server.auth.Identities;
 import dev.baton.server.quorum.MajorityQuorum;
 import dev.baton.server.quorum.Membership;
-import dev.baton.server.session.ClosedSessions;
-import dev.baton.server.session.SessionTracker;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
 import dev.baton.server.zab.ZabConfig;
 import java.util.List;
 import java.util.TreeSet;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the queue of a learner, here with requests for sessions. */
@@ -24,43 +21,24 @@ class ProposerTest {
     private static final int TICK_MILLIS = 100;
     private static final long FIRST = (long) SELF << 56;
 
-    private final TurnContext turn = new TurnContext();
-    private final ServerOutbox out = new ServerOutbox();
-    private final ClientConnections connections = new ClientConnections(turn);
-    private final Proposer proposer = learner();
+    private final ServerContext context = learner();
+    private final ServerOutbox out = context.out;
 
-    private Proposer learner() {
+    /** A learner prepares nothing. */
+    private final Proposer proposer = new Proposer(context, null, new LocalSessions(context));
+
+    private static ServerContext learner() {
         Membership membership = new Membership(MajorityQuorum.of(List.of(1L, 2L, 3L)), new TreeSet<>(), 0, "version=0");
         ServerConfig config = TestServer.config()
                 .withLimits(new ServerLimits(8, 1_000, 2_000, 1, ROOM * REQUEST_BYTES, 8, 100))
                 .withEnsemble(ZabConfig.of(SELF, membership, TICK_MILLIS * TestServer.MILLI, 10, 5));
-        ZabConsensus consensus =
-                new ZabConsensus(config.ensemble(), config.features(), 1, turn, RecoveredState.empty());
-        SessionTracker<ClientConnection> sessions = new SessionTracker<>(TICK_MILLIS);
-        LocalSessions locals = new LocalSessions(
-                config.sessions(), turn, RecoveredState.empty().tree(), connections, sessions);
-        return new Proposer(
-                config,
-                turn,
-                connections,
-                consensus,
-                null, // a learner prepares nothing
-                sessions,
-                new ClosedSessions(1),
-                locals,
-                new ServerCounters());
-    }
-
-    @BeforeEach
-    void beginTurn() {
-        turn.begin(0, 0);
-        turn.use(out);
+        return new ServerContext(config, RecoveredState.empty());
     }
 
     private ClientConnection begin(long session) {
         ClientChannel channel = new ClientChannel(session, RemoteClient.of(new byte[] {127, 0, 0, 1}, 1));
         ClientConnection connection = new ClientConnection(channel, session, Identities.SERVER, null, null, 0);
-        connections.add(connection);
+        context.connections.add(connection);
         proposer.beginSession(session, 1_000, connection);
         return connection;
     }

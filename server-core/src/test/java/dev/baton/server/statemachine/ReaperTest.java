@@ -85,7 +85,7 @@ class ReaperTest {
         client.send(TestClient.createRequest("/c/late", 0));
         long last = server.lastAppended();
         server.advanceMillis(61_000);
-        server.step(ServerInput.Deadline.INSTANCE);
+        server.step(Server::deadline);
         server.log.stream()
                 .filter(entry -> entry.zxid() > last)
                 .forEach(entry -> assertThat(entry.header().type()).isEqualTo(TxnType.CLOSE_SESSION));
@@ -129,7 +129,7 @@ class ReaperTest {
         // Turns begin a little later than the batches are due, as on a real server.
         for (long millis = 0; millis < 120_000; millis += 70) {
             server.advanceMillis(70);
-            server.step(ServerInput.Deadline.INSTANCE);
+            server.step(Server::deadline);
             if (millis % 7_000 == 0) {
                 client.call(new Ping.Request());
             }
@@ -144,7 +144,7 @@ class ReaperTest {
     @Test
     void itCanBeTurnedOff() {
         TestServer off = new TestServer(TestServer.config().withReaper(new ReaperPolicy(0, 600, 1)));
-        off.step(ServerInput.Deadline.INSTANCE);
+        off.step(Server::deadline);
         assertThat(off.server.nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
 

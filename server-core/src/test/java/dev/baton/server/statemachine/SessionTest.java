@@ -126,7 +126,7 @@ class SessionTest {
     void requestsOfASessionThatIsEndingAreNotTaken() {
         TestClient client = server.connect();
         server.autoPersist = false;
-        server.step(new ServerInput.ExpireSession(client.id()));
+        server.step(s -> s.expire(client.id()));
         long last = server.lastAppended();
         client.send(TestClient.createRequest("/late", 1));
         client.send(new Exists.Request("/", false));
@@ -214,7 +214,7 @@ class SessionTest {
         TestClient client = server.connect();
         client.drop();
         server.autoPersist = false;
-        server.step(new ServerInput.ExpireSession(client.id()));
+        server.step(s -> s.expire(client.id()));
         TestClient again = server.open();
         assertThat(again.resume(client.session, 10_000).isExpired()).isTrue();
         server.persist();
@@ -235,7 +235,7 @@ class SessionTest {
         early.send(new Ping.Request());
         assertThat(early.closeReason()).isEqualTo(CloseReason.PROTOCOL_VIOLATION);
         TestClient twice = server.connect();
-        server.step(new ServerInput.ClientConnect(twice.channel, new ConnectRequest(0, 0, 10_000, 0, null, true)));
+        server.step(s -> s.connect(twice.channel, new ConnectRequest(0, 0, 10_000, 0, null, true)));
         assertThat(twice.closeReason()).isEqualTo(CloseReason.PROTOCOL_VIOLATION);
     }
 
@@ -245,7 +245,7 @@ class SessionTest {
         RecoveredState state = new RecoveredState(treeWithSession(id, 6_000), 1, 0, 0, 0, 0);
         TestServer restarted = new TestServer(TestServer.config(), state);
         restarted.nowNanos = -7_000 * TestServer.MILLI;
-        restarted.step(ServerInput.Deadline.INSTANCE);
+        restarted.step(Server::deadline);
         restarted.run(5_900);
         byte[] password = SessionPasswords.apacheCompatible().passwordOf(id);
         TestClient client = restarted.open();
@@ -280,7 +280,7 @@ class SessionTest {
         TestClient client = server.connect(4_000);
         TestClient silent = server.connect(4_000);
         server.advanceMillis(30_000);
-        server.step(ServerInput.Deadline.INSTANCE);
+        server.step(Server::deadline);
         assertThat(client.closed()).isFalse();
         assertThat(client.call(new Ping.Request()).error()).isEqualTo(ErrorCode.OK);
         server.run(1_000);

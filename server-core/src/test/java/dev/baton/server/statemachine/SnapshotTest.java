@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.data.Acl;
 import dev.baton.server.storage.RecoveredState;
-import dev.baton.server.storage.StorageOp;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeListener;
 import dev.baton.server.txn.DeleteTxn;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
+import dev.baton.server.zab.StorageOp;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Multi;
 import dev.baton.wire.op.OpRequest;
@@ -27,7 +27,7 @@ class SnapshotTest {
                 .containsExactly(new StorageOp.SnapshotBegin(0), new StorageOp.SnapshotCommit(new DataTree().digest()));
         assertThat(server.otherOps).as("no log to roll yet").isEmpty();
         assertThat(server.server.view().lastSnapshotZxid()).isNull();
-        server.step(new ServerInput.SnapshotDone(0, true));
+        server.step(s -> s.snapshotDone(0, true));
         assertThat(server.server.view().lastSnapshotZxid()).isZero();
     }
 
@@ -44,7 +44,7 @@ class SnapshotTest {
             client.set("/", "not before the last one is published");
         }
         assertThat(server.otherOps).hasSize(1);
-        server.step(new ServerInput.SnapshotDone(begun(server), true));
+        server.step(s -> s.snapshotDone(begun(server), true));
         client.set("/", "now");
         assertThat(server.otherOps).hasSize(2);
     }
@@ -76,7 +76,7 @@ class SnapshotTest {
         TestClient client = server.connect(1_000_000);
         untilSnapshot(server, client);
         drain(server);
-        server.step(new ServerInput.SnapshotDone(begun(server), false));
+        server.step(s -> s.snapshotDone(begun(server), false));
         assertThat(server.server.view().lastSnapshotZxid()).isNull();
         server.run(9_000);
         drain(server);
@@ -93,8 +93,8 @@ class SnapshotTest {
         TestClient client = server.connect(1_000_000);
         int count = ServerLimits.DEFAULTS.multiOpsMax();
         client.ok(multi(count, i -> new Create.Request("/n" + i, new byte[100], Acl.OPEN, 0)));
-        server.step(new ServerInput.TakeSnapshot());
-        server.step(new ServerInput.Persisted(server.lastAppended()));
+        server.step(Server::takeSnapshot);
+        server.persistUpTo(server.lastAppended());
         long cancelled = begun(server);
         client.ok(multi(count, i -> new SetData.Request("/n" + i, new byte[1], -1)));
         server.server.verify();
@@ -102,7 +102,7 @@ class SnapshotTest {
         assertThat(server.snapshotOps)
                 .containsExactly(new StorageOp.SnapshotBegin(cancelled), new StorageOp.SnapshotAbort());
 
-        server.step(new ServerInput.SnapshotDone(cancelled, false));
+        server.step(s -> s.snapshotDone(cancelled, false));
         server.run(11_000);
         drain(server);
         assertThat(begun(server)).isEqualTo(server.lastAppended());
@@ -117,12 +117,12 @@ class SnapshotTest {
     void anOperatorsRequestSurvivesTheReplacementOfTheTree() {
         TestServer server = new TestServer();
         drain(server);
-        server.step(new ServerInput.TakeSnapshot());
+        server.step(Server::takeSnapshot);
         long restored = 1_000;
-        server.step(new ServerInput.Restore(restored));
-        server.step(new ServerInput.SnapshotDone(0, true));
-        server.step(new ServerInput.TreeRebuilt(restored, treeAt(restored)));
-        server.step(new ServerInput.Persisted(restored));
+        server.step(s -> s.restore(restored));
+        server.step(s -> s.snapshotDone(0, true));
+        server.step(s -> s.treeRebuilt(server.tokenOf(restored), treeAt(restored)));
+        server.step(s -> s.persisted(server.tokenOf(restored)));
         assertThat(begun(server)).isEqualTo(restored);
     }
 
@@ -136,7 +136,7 @@ class SnapshotTest {
     @Test
     void purgesComeAtTheStartAndAtTheirInterval() {
         TestServer server = withSnapshot(new SnapshotPolicy(0, 0, 5, 3_600_000));
-        server.step(ServerInput.Deadline.INSTANCE);
+        server.step(Server::deadline);
         assertThat(server.otherOps).containsExactly(new StorageOp.Purge(5));
         server.run(3_599_000);
         assertThat(server.otherOps).hasSize(1);

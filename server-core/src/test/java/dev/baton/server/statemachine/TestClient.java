@@ -69,7 +69,7 @@ final class TestClient {
 
     /** Returns null if there was no reply. */
     ConnectResponse connect(ConnectRequest request) {
-        server.step(new ServerInput.ClientConnect(channel, request));
+        server.step(s -> s.connect(channel, request));
         session = readConnectResponse();
         return session;
     }
@@ -116,18 +116,18 @@ final class TestClient {
 
     void send(int xid, OpRequest request) {
         sent.put(xid, request.op());
-        server.step(new ServerInput.ClientRequest(channel, xid, request));
+        server.step(s -> s.request(channel, xid, request));
     }
 
     void sendMalformed(int xid, int type) {
-        server.step(new ServerInput.ClientMalformed(channel, xid, type));
+        server.step(s -> s.malformed(channel, xid, type));
     }
 
     /** Passes the result of a check of the driver to the server. */
     int prove(CheckedProof proof) {
         int xid = ++lastXid;
         sent.put(xid, proof instanceof ProviderAnswer ? OpCode.AUTH : OpCode.SASL);
-        server.step(new ServerInput.ClientProof(channel, xid, proof));
+        server.step(s -> s.checked(channel, xid, proof));
         return xid;
     }
 
@@ -178,7 +178,7 @@ final class TestClient {
 
     /** Breaks the connection. */
     void drop() {
-        server.step(new ServerInput.ClientClosed(channel));
+        server.step(s -> s.closed(channel));
     }
 
     private Frame decode(byte[] bytes) {

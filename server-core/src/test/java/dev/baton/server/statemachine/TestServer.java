@@ -2,18 +2,20 @@ package dev.baton.server.statemachine;
 
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.storage.RecoveredState;
-import dev.baton.server.storage.StorageOp;
 import dev.baton.server.txn.TxnEntry;
+import dev.baton.server.zab.StorageOp;
 import dev.baton.wire.io.WireReader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** A driver without sockets, disks and clocks. It executes the server's outputs when the test says so. */
 final class TestServer {
     static final long MILLI = 1_000_000;
 
-    final ServerStateMachine server;
-    final ServerOutbox out = new ServerOutbox();
+    final Server server;
+    final ServerOutbox out;
     final List<TxnEntry> log = new ArrayList<>();
     final List<StorageOp> otherOps = new ArrayList<>();
     final List<ClientClose> closes = new ArrayList<>();
@@ -24,7 +26,7 @@ final class TestServer {
     /** The operations for snapshots, without the bytes of their bodies. */
     final List<StorageOp> snapshotOps = new ArrayList<>();
 
-    Halt halt;
+    String halt;
     boolean autoPersist = true;
     long nowNanos = 5_000 * MILLI;
     long wallMillis = 1_700_000_000_000L;
@@ -32,8 +34,12 @@ final class TestServer {
     private long appendedZxid;
     private int laneCount;
 
+    /** The tokens of the operations that bring the disk to a zxid. */
+    private final TreeMap<Long, Long> tokens = new TreeMap<>();
+
     TestServer(ServerConfig config, RecoveredState state) {
-        server = new ServerStateMachine(config, state);
+        server = new Server(config, state);
+        out = server.out();
         persistedZxid = state.lastZxid();
         appendedZxid = state.lastZxid();
     }
@@ -58,7 +64,7 @@ final class TestServer {
 
     ClientChannel openLane(byte[] address) {
         ClientChannel channel = new ClientChannel(++laneCount, RemoteClient.of(address, 40_000 + laneCount));
-        step(new ServerInput.ClientOpened(channel));
+        step(s -> s.opened(channel));
         return channel;
     }
 
@@ -77,16 +83,16 @@ final class TestServer {
         return client;
     }
 
-    void step(ServerInput input) {
+    void step(Consumer<Server> input) {
         stepOnly(input);
         if (autoPersist) {
             persist();
         }
     }
 
-    void stepOnly(ServerInput input) {
+    void stepOnly(Consumer<Server> input) {
         server.beginTurn(nowNanos, wallMillis);
-        server.step(input, out);
+        input.accept(server);
         carryOut();
     }
 
@@ -99,7 +105,11 @@ final class TestServer {
 
     void persistUpTo(long zxid) {
         persistedZxid = zxid;
-        stepOnly(new ServerInput.Persisted(zxid));
+        stepOnly(s -> s.persisted(tokenOf(zxid)));
+    }
+
+    long tokenOf(long zxid) {
+        return tokens.floorEntry(zxid).getValue();
     }
 
     void advanceMillis(long millis) {
@@ -114,7 +124,7 @@ final class TestServer {
             long due = Math.max(nowNanos, server.nextDeadlineNanos());
             wallMillis += (due - nowNanos) / MILLI;
             nowNanos = due;
-            step(ServerInput.Deadline.INSTANCE);
+            step(Server::deadline);
         }
         wallMillis += (end - nowNanos) / MILLI;
         nowNanos = end;
@@ -122,7 +132,7 @@ final class TestServer {
 
     boolean slice() {
         server.beginTurn(nowNanos, wallMillis);
-        boolean more = server.backgroundSlice(true, out);
+        boolean more = server.backgroundSlice(true);
         carryOut();
         return more;
     }
@@ -149,6 +159,10 @@ final class TestServer {
                 TxnEntry entry = TxnEntry.decode(new WireReader(append.entry()));
                 log.add(entry);
                 appendedZxid = append.zxid();
+                tokens.put(append.zxid(), op.token());
+            } else if (op instanceof StorageOp.InstallSnapshot install) {
+                otherOps.add(op);
+                tokens.put(install.zxid(), op.token());
             } else if (!op.kind().name().startsWith("SNAPSHOT")) {
                 otherOps.add(op);
             } else if (op.kind() != StorageOp.Kind.SNAPSHOT_BYTES) {
@@ -159,8 +173,8 @@ final class TestServer {
         pauses.addAll(out.pauses());
         resumes.addAll(out.resumes());
         events.take(out);
-        if (out.halt() != null) {
-            halt = out.halt();
+        if (out.haltReason() != null) {
+            halt = out.haltReason();
         }
         out.clear();
     }

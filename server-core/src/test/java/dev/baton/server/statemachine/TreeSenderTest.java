@@ -9,6 +9,7 @@ import dev.baton.server.txn.CreateTxn;
 import dev.baton.server.txn.DeleteTxn;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
+import dev.baton.server.zab.PeerCommand;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,14 +19,12 @@ class TreeSenderTest {
     private static final int ZNODES = 2_000;
     private static final int OLD_STATE_BYTES_MAX = 10_000;
 
-    private final TurnContext turn = new TurnContext();
     private final ServerOutbox out = new ServerOutbox();
     private final DataTree tree = new DataTree();
-    private final TreeSender sender = new TreeSender(turn, tree, OLD_STATE_BYTES_MAX);
+    private final TreeSender sender = new TreeSender(out, tree, OLD_STATE_BYTES_MAX);
 
     @BeforeEach
     void fill() {
-        turn.use(out);
         for (int i = 1; i <= ZNODES; i++) {
             change(i, new byte[10]);
         }

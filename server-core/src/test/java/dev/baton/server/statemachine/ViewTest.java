@@ -26,7 +26,7 @@ class ViewTest {
         a.call(new dev.baton.wire.op.Delete.Request("/missing", -1));
         b.create("/missing");
         server.advanceMillis(1_500);
-        server.step(ServerInput.Deadline.INSTANCE);
+        server.step(Server::deadline);
         ServerView.ServerStats stats = view.serverStats();
         assertThat(stats.lastZxid()).isEqualTo(6);
         assertThat(stats.nodeCount()).isEqualTo(7);

@@ -26,7 +26,7 @@ class ConnectToLeaderTest {
     /** Member 2 does not run, so this member and member 3 elect member 3. */
     private void elect() {
         probe.persistAll();
-        probe.step(new ZabInput.PeerUp(3, PeerConnectionType.ELECTION));
+        probe.step(zab -> zab.peerUp(3, PeerConnectionType.ELECTION));
         probe.from(3, looking(1)).pass(SECOND / 2);
         assertThat(probe.take()).endsWith("FOLLOWING DISCOVERY ELECTED", "connect 3");
     }
@@ -62,7 +62,7 @@ class ConnectToLeaderTest {
     void looksForAnotherLeaderAtOnceIfTheProcessEnds() {
         elect();
         probe.linkUp(3).forget();
-        probe.step(new ZabInput.PeerDown(3, PeerConnectionType.ELECTION)).linkDown(3);
+        probe.step(zab -> zab.peerDown(3, PeerConnectionType.ELECTION)).linkDown(3);
         assertThat(probe.take()).contains("LOOKING ELECTION LEADER_LOST");
     }
 

@@ -54,7 +54,7 @@ class EnsembleGuardTest {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty());
         probe.from(1, vote(new Vote(1, 5, 1, 0)));
         probe.pass(300 * ZabProbe.MILLI);
-        probe.forget().step(new ZabInput.PeerDown(1, PeerConnectionType.ELECTION));
+        probe.forget().step(zab -> zab.peerDown(1, PeerConnectionType.ELECTION));
         for (int second = 0; second < 60; second++) {
             probe.from(2, vote(new Vote(3, 0, 9, 0))).pass(1_000 * ZabProbe.MILLI);
         }
@@ -119,7 +119,7 @@ class EnsembleGuardTest {
         ZabProbe probe = new ZabProbe(1, 3, of(EnsembleRecord.NONE.withId(OWN), 5)).elected3();
         probe.linkUp(3).from(3, new PeerMessage.LeaderInfo(E1, 0x10000, PeerFeatures.ALL, OWN));
         probe.persistAll().from(3, new PeerMessage.Snap(zxid)).forget();
-        probe.step(new ZabInput.SnapshotReceived(3, zxid));
+        probe.step(zab -> zab.snapshotReceived(3, zxid));
         assertThat(probe.take()).anyMatch(order -> order.contains("install"));
         return probe;
     }

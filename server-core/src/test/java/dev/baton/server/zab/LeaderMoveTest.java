@@ -16,7 +16,7 @@ class LeaderMoveTest {
     }
 
     private static ZabProbe moving(ZabProbe probe, long to) {
-        return probe.step(new ZabInput.MoveLeader(to));
+        return probe.step(zab -> zab.moveLeader(to));
     }
 
     @Test
@@ -27,7 +27,7 @@ class LeaderMoveTest {
         probe.linkDown(1);
         assertThat(probe.take())
                 .containsExactly(
-                        "LeaderMoveEnded[to=1, problem=null]",
+                        "moved to 1",
                         "to 2: CommitAndActivate[zxid=0, designatedLeader=1]",
                         "to 4: CommitAndActivate[zxid=0, designatedLeader=1]");
         probe.linkDown(4).linkDown(2);
@@ -54,8 +54,7 @@ class LeaderMoveTest {
         probe.pass(400 * ZabProbe.MILLI);
         assertThat(probe.zab.isServingLeader()).isFalse();
         probe.pass(100 * ZabProbe.MILLI);
-        assertThat(probe.take())
-                .contains("LeaderMoveEnded[to=1, problem=Member 1 did not catch up with the leader in time.]");
+        assertThat(probe.take()).contains("not moved to 1: Member 1 did not catch up with the leader in time.");
         assertThat(probe.zab.isServingLeader()).isTrue();
     }
 
@@ -64,9 +63,7 @@ class LeaderMoveTest {
     void aLeaderThatHasNamedAnotherNeverContinues() {
         ZabProbe probe = moving(leader(), 1).pass(500 * ZabProbe.MILLI);
         assertThat(probe.take())
-                .contains(
-                        "LeaderMoveEnded[to=1, problem=Member 1 did not take over in time.]",
-                        "LOOKING ELECTION LEADER_MOVED");
+                .contains("not moved to 1: Member 1 did not take over in time.", "LOOKING ELECTION LEADER_MOVED");
     }
 
     /** Other learners may be silent. They find the next leader by an election. */
@@ -80,31 +77,31 @@ class LeaderMoveTest {
     @Test
     void theLeaderRefusesAMemberThatCannotLead() {
         ZabProbe probe = leader();
-        assertThat(probe.zab.moveRefusal(4, 0)).isEqualTo("Member 4 is no voter, so it cannot lead.");
-        assertThat(probe.zab.moveRefusal(9, 0)).isEqualTo("Member 9 is no voter, so it cannot lead.");
-        assertThat(probe.zab.moveRefusal(2, 0)).isNull();
+        assertThat(probe.zab.moveRefusal(4)).isEqualTo("Member 4 is no voter, so it cannot lead.");
+        assertThat(probe.zab.moveRefusal(9)).isEqualTo("Member 9 is no voter, so it cannot lead.");
+        assertThat(probe.zab.moveRefusal(2)).isNull();
         probe.linkDown(2);
-        assertThat(probe.zab.moveRefusal(2, 0)).isEqualTo("Member 2 is not connected to the leader.");
+        assertThat(probe.zab.moveRefusal(2)).isEqualTo("Member 2 is not connected to the leader.");
         probe.promises(2, 0, 0, 0);
-        assertThat(probe.zab.moveRefusal(2, 0)).isEqualTo("Member 2 is not in sync yet.");
+        assertThat(probe.zab.moveRefusal(2)).isEqualTo("Member 2 is not in sync yet.");
         moving(probe.forget(), 2);
-        assertThat(probe.take()).containsExactly("LeaderMoveEnded[to=2, problem=Member 2 is not in sync yet.]");
+        assertThat(probe.take()).containsExactly("not moved to 2: Member 2 is not in sync yet.");
         assertThat(probe.zab.isServingLeader()).isTrue();
-        assertThat(probe.zab.bestFollower(0)).isEqualTo(1);
+        assertThat(probe.zab.bestFollower()).isEqualTo(1);
     }
 
     @Test
     void aServerOfApacheZooKeeperIsNoNextLeader() {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
-        assertThat(probe.zab.moveRefusal(1, 0)).contains("Apache ZooKeeper");
-        assertThat(probe.zab.bestFollower(0)).isEqualTo(-1);
+        assertThat(probe.zab.moveRefusal(1)).contains("Apache ZooKeeper");
+        assertThat(probe.zab.bestFollower()).isEqualTo(-1);
     }
 
     @Test
     void theBestFollowerHasMostTransactions() {
         ZabProbe probe = leader().propose(2).persistAll();
         probe.from(1, new PeerMessage.Ack(E1 + 1)).from(2, new PeerMessage.Ack(E1 + 2));
-        assertThat(probe.zab.bestFollower(0)).isEqualTo(2);
+        assertThat(probe.zab.bestFollower()).isEqualTo(2);
     }
 
     private static ZabProbe follower(long self) {

@@ -11,7 +11,6 @@ import dev.baton.server.zab.log.InvariantViolationException;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.ReplicaLog;
 import dev.baton.server.zab.log.Zxid;
-import dev.baton.server.zab.sync.SyncPlan;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -102,7 +101,7 @@ class LeaderTest {
         byte[] large = new byte[1 << 20];
         for (int i = 1; i <= ReplicaLog.BACKLOG_BYTES_MAX / large.length; i++) {
             assertThat(probe.zab.isServingLeader()).isTrue();
-            probe.step(new ZabInput.Propose(new LogEntry(E1 + i, large)));
+            probe.propose(new LogEntry(E1 + i, large));
             probe.from(1, new PeerMessage.Ack(E1 + i)).from(2, new PeerMessage.Ack(E1 + i));
         }
         assertThat(probe.take()).contains("LOOKING ELECTION STORAGE_BEHIND");
@@ -174,9 +173,12 @@ class LeaderTest {
     void zk2247_aLeaderWithoutADiskStopsAtOnce() {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
         probe.propose(1).forget();
-        probe.step(new ZabInput.StorageFailed("input/output error"));
+        probe.step(ZabMachine::storageFailed);
         assertThat(probe.take())
-                .containsExactly("disconnect 1 STORAGE_FAILED", "disconnect 2 STORAGE_FAILED", "halt STORAGE_FAILED");
+                .containsExactly(
+                        "disconnect 1 STORAGE_FAILED",
+                        "disconnect 2 STORAGE_FAILED",
+                        "LOOKING ELECTION STORAGE_FAILED");
         probe.from(1, new PeerMessage.Ack(E1 + 1)).from(2, new PeerMessage.Ack(E1 + 1));
         assertThat(probe.take()).isEmpty();
         assertThat(probe.zab.isServingLeader()).isFalse();
@@ -211,7 +213,7 @@ class LeaderTest {
     void lessSilenceThanLatenessMayBeTolerated() {
         ZabProbe probe =
                 new ZabProbe(3, 3, PersistentZabState.empty(), config -> config.withSilenceLimit(2)).serving(1, 2);
-        probe.step(new ZabInput.Propose(ZabProbe.entry(1, 1))).persistAll();
+        probe.step(zab -> zab.propose(ZabProbe.entry(1, 1))).persistAll();
         for (int i = 0; i < 2; i++) {
             probe.pass(900 * ZabProbe.MILLI);
             probe.from(1, new PeerMessage.Pong(E1, List.of()));
@@ -342,7 +344,7 @@ class LeaderTest {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
         probe.propose(1).persistAll().from(1, new PeerMessage.Ack(E1 + 1)).forget();
         PeerMessage.Request question = new PeerMessage.Request(7, 42, 9, NO_BODY, null);
-        probe.step(new ZabInput.Sync(question));
+        probe.step(zab -> zab.sync(question));
         assertThat(probe.take()).containsExactly("to 1: PING", "to 2: PING");
         probe.from(1, new PeerMessage.Pong(E1 + 1, List.of()));
         assertThat(probe.take()).containsExactly("synced 42");
@@ -386,7 +388,7 @@ class LeaderTest {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
         probe.pass(250 * ZabProbe.MILLI);
         assertThat(probe.take()).containsExactly("to 1: PING", "to 2: PING");
-        probe.step(new ZabInput.Sync(new PeerMessage.Request(7, 42, 9, NO_BODY, null)))
+        probe.step(zab -> zab.sync(new PeerMessage.Request(7, 42, 9, NO_BODY, null)))
                 .forget();
         probe.from(1, new PeerMessage.Pong(E1, List.of())).from(2, new PeerMessage.Pong(E1, List.of()));
         assertThat(probe.take()).isEmpty();
@@ -397,9 +399,9 @@ class LeaderTest {
     @Test
     void aCongestedLearnerRestsAndCatchesUp() {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
-        probe.step(new ZabInput.Congestion(2, true)).propose(2).persistAll().from(1, new PeerMessage.Ack(E1 + 2));
+        probe.step(zab -> zab.congested(2, true)).propose(2).persistAll().from(1, new PeerMessage.Ack(E1 + 2));
         assertThat(probe.take()).noneMatch(order -> order.startsWith("to 2"));
-        probe.step(new ZabInput.Congestion(2, false));
+        probe.step(zab -> zab.congested(2, false));
         assertThat(probe.take())
                 .containsExactly(
                         "to 2: PROPOSAL 0x100000001",
@@ -416,8 +418,8 @@ class LeaderTest {
     void aCongestedLearnerThatMissesCommitsComesAnew() {
         ZabConfig.WindowLimits tiny = new ZabConfig.WindowLimits(1, 1 << 20, 100);
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty(), tiny).serving(1, 2);
-        probe.propose(4).persistAll().step(new ZabInput.Congestion(2, true)).from(1, new PeerMessage.Ack(E1 + 4));
-        probe.forget().step(new ZabInput.Congestion(2, false));
+        probe.propose(4).persistAll().step(zab -> zab.congested(2, true)).from(1, new PeerMessage.Ack(E1 + 4));
+        probe.forget().step(zab -> zab.congested(2, false));
         assertThat(probe.take()).containsExactly("disconnect 2 FELL_BEHIND");
     }
 
@@ -428,11 +430,8 @@ class LeaderTest {
         probe.propose(4).persistAll().from(1, new PeerMessage.Ack(E1 + 4)).forget();
         probe.linkUp(2).from(2, probe.info(2, 0)).forget();
         probe.from(2, new PeerMessage.AckEpoch(0, 0));
-        assertThat(probe.take())
-                .containsExactly(
-                        "to 2: DIFF 0x100000004",
-                        "StartSync[to=2, plan=SyncPlan[action=DIFF, source=LOG, from=0], upTo=" + (E1 + 3) + "]");
-        probe.step(new ZabInput.SyncDone(2, E1 + 3, true));
+        assertThat(probe.take()).containsExactly("to 2: DIFF 0x100000004", "log to 2: 0x0 to 0x100000003");
+        probe.step(zab -> zab.transferEnded(2, E1 + 3, true));
         assertThat(probe.take())
                 .containsExactly(
                         "to 2: PROPOSAL 0x100000004", "to 2: COMMIT 0x100000004", "to 2: NEWLEADER 0x100000000");
@@ -452,10 +451,11 @@ class LeaderTest {
                 .forget();
         for (int i = 0; i < 20; i++) {
             passWith1(probe, 1_000);
-            probe.step(new ZabInput.Congestion(2, i % 2 == 0));
+            boolean full = i % 2 == 0;
+            probe.step(zab -> zab.congested(2, full));
         }
         assertThat(probe.take()).noneMatch(order -> order.contains("disconnect"));
-        probe.step(new ZabInput.SyncDone(2, E1 + 4, true));
+        probe.step(zab -> zab.transferEnded(2, E1 + 4, true));
         passWith1(probe, 20_000);
         assertThat(probe.take())
                 .as("the learner may need as long again to load the snapshot")
@@ -479,7 +479,7 @@ class LeaderTest {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1);
         byte[] large = new byte[1 << 19];
         for (int i = 1; i <= 10; i++) {
-            probe.step(new ZabInput.Propose(new LogEntry(E1 + i, large)));
+            probe.propose(new LogEntry(E1 + i, large));
         }
         probe.persistAll().from(1, new PeerMessage.Ack(E1 + 10)).forget();
         probe.linkUp(2).from(2, probe.info(2, 0)).forget().from(2, new PeerMessage.AckEpoch(0, 0));
@@ -487,9 +487,9 @@ class LeaderTest {
                 .as("the first portion and the next one")
                 .filteredOn(order -> order.contains("PROPOSAL"))
                 .hasSize(4);
-        probe.step(new ZabInput.Congestion(2, true)).pass(1);
+        probe.step(zab -> zab.congested(2, true)).pass(1);
         assertThat(probe.take()).isEmpty();
-        probe.step(new ZabInput.Congestion(2, false)).pass(1);
+        probe.step(zab -> zab.congested(2, false)).pass(1);
         assertThat(probe.take()).filteredOn(order -> order.contains("PROPOSAL")).hasSize(6);
     }
 
@@ -499,11 +499,11 @@ class LeaderTest {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty(), window).serving(1);
         byte[] large = new byte[1 << 20];
         for (int i = 1; i <= 150; i++) {
-            probe.step(new ZabInput.Propose(new LogEntry(E1 + i, large))).persistAll();
+            probe.propose(new LogEntry(E1 + i, large)).persistAll();
             probe.from(1, new PeerMessage.Ack(E1 + i));
         }
         probe.linkUp(2).from(2, probe.info(2, 0)).forget().from(2, new PeerMessage.AckEpoch(0, 0));
-        assertThat(probe.take()).singleElement().asString().contains("SNAPSHOT");
+        assertThat(probe.take()).singleElement().isEqualTo("snapshot to 2");
     }
 
     @Test
@@ -512,8 +512,8 @@ class LeaderTest {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty(), tiny).serving(1);
         probe.propose(4).persistAll().from(1, new PeerMessage.Ack(E1 + 4));
         probe.linkUp(2).from(2, probe.info(2, 0)).forget().from(2, new PeerMessage.AckEpoch(0, 0));
-        assertThat(probe.take()).singleElement().asString().contains("SNAPSHOT");
-        probe.step(new ZabInput.SyncDone(2, 0, false));
+        assertThat(probe.take()).singleElement().isEqualTo("snapshot to 2");
+        probe.step(zab -> zab.transferEnded(2, 0, false));
         assertThat(probe.take()).containsExactly("disconnect 2 SYNC_FAILED");
     }
 
@@ -531,12 +531,9 @@ class LeaderTest {
                 .linkDown(1);
         assertThat(probe.zab.appliedZxid()).as("the member received no commit").isEqualTo(E1 + 1);
         probe.elected(2).forget().promises(2, 3, 2, E2 + 5);
-        assertThat(probe.take())
-                .containsSubsequence(
-                        "apply 0x300000001",
-                        "StartSync[to=2, plan=" + SyncPlan.snapshot() + ", upTo=" + (E1 + 1) + "]");
+        assertThat(probe.take()).containsSubsequence("apply 0x300000001", "snapshot to 2");
         assertThat(probe.zab.committedZxid()).as("no quorum has it yet").isLessThan(tail);
-        probe.step(new ZabInput.SyncDone(2, tail, true));
+        probe.step(zab -> zab.transferEnded(2, tail, true));
         assertThat(probe.take()).containsExactly("to 2: NEWLEADER 0x400000000");
         probe.persistAll().from(2, new PeerMessage.Ack(Zxid.start(4)));
         assertThat(probe.take()).containsExactly("LEADING BROADCAST PROGRESS", "to 2: UPTODATE");
@@ -560,7 +557,7 @@ class LeaderTest {
     void onlyTheNextZxidCanBeProposed() {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1);
         assertThat(probe.zab.nextZxid()).isEqualTo(E1 + 1);
-        assertThatThrownBy(() -> probe.step(new ZabInput.Propose(ZabProbe.entry(1, 2))))
+        assertThatThrownBy(() -> probe.step(zab -> zab.propose(ZabProbe.entry(1, 2))))
                 .isInstanceOf(InvariantViolationException.class);
     }
 }

@@ -71,15 +71,15 @@ class LearnerOrderTest {
         probe.from(3, new PeerMessage.Diff(E1 + 2));
         probe.from(3, new PeerMessage.Proposal(entry(1, 2))).from(3, new PeerMessage.Commit(E1 + 2));
         probe.from(3, new PeerMessage.NewLeader(E2, ""));
-        List<ZabOutput> lane = probe.lane();
+        List<StorageOp> lane = probe.lane();
         for (int crash = 0; crash <= lane.size(); crash++) {
             long current = 1;
             long last = E1 + 1;
-            for (ZabOutput order : lane.subList(0, crash)) {
-                if (order instanceof ZabOutput.SetEpochs epochs) {
+            for (StorageOp order : lane.subList(0, crash)) {
+                if (order instanceof StorageOp.SetEpochs epochs) {
                     current = epochs.current();
-                } else if (order instanceof ZabOutput.Persist persist) {
-                    last = persist.entry().zxid();
+                } else if (order instanceof StorageOp.Append persist) {
+                    last = persist.zxid();
                 }
             }
             assertThat(current == 1 || last == E1 + 2)
@@ -215,11 +215,11 @@ class LearnerOrderTest {
         ZabProbe probe = new ZabProbe(1, 3, state(1, 1, E1 + 1)).follow(3, 2).persistAll();
         probe.from(3, new PeerMessage.Snap(E1 + 9)).forget();
         for (int i = 0; i < 10; i++) {
-            probe.pass(4_000 * ZabProbe.MILLI).step(new ZabInput.SnapshotProgress(3, false));
+            probe.pass(4_000 * ZabProbe.MILLI).step(zab -> zab.snapshotProgress(3, false));
         }
-        probe.step(new ZabInput.SnapshotProgress(3, true)).pass(60_000 * ZabProbe.MILLI);
+        probe.step(zab -> zab.snapshotProgress(3, true)).pass(60_000 * ZabProbe.MILLI);
         assertThat(probe.take()).isEmpty();
-        probe.step(new ZabInput.SnapshotReceived(3, E1 + 9)).persistAll();
+        probe.step(zab -> zab.snapshotReceived(3, E1 + 9)).persistAll();
         assertThat(probe.take()).containsExactly("#2 install 0x100000009");
         probe.pass(5_100 * ZabProbe.MILLI);
         assertThat(probe.take()).contains("LOOKING ELECTION LEADER_SILENT");
@@ -232,7 +232,7 @@ class LearnerOrderTest {
         probe.from(3, new PeerMessage.Proposal(entry(1, 10))).from(3, new PeerMessage.Commit(E1 + 10));
         probe.from(3, new PeerMessage.NewLeader(E2, ""));
         assertThat(probe.take()).isEmpty();
-        probe.step(new ZabInput.SnapshotReceived(3, E1 + 9));
+        probe.step(zab -> zab.snapshotReceived(3, E1 + 9));
         assertThat(probe.take())
                 .containsExactly(
                         "#2 install 0x100000009",
@@ -262,9 +262,9 @@ class LearnerOrderTest {
         ZabProbe probe = new ZabProbe(1, 3, state(1, 1, E1 + 1)).serveUnder(3, 2);
         probe.from(3, new PeerMessage.Proposal(entry(2, 1))).from(3, new PeerMessage.Proposal(entry(2, 2)));
         assertThat(probe.take()).containsExactly("#3 persist 0x200000001", "#4 persist 0x200000002");
-        probe.step(new ZabInput.Persisted(3));
+        probe.step(zab -> zab.persisted(3));
         assertThat(probe.take()).containsExactly("to 3: ACK 0x200000001");
-        probe.step(new ZabInput.Persisted(4));
+        probe.step(zab -> zab.persisted(4));
         assertThat(probe.take()).containsExactly("to 3: ACK 0x200000002");
     }
 
@@ -352,8 +352,8 @@ class LearnerOrderTest {
     @Test
     void aFailedDiskIsTheEnd() {
         ZabProbe probe = new ZabProbe(1, 3, state(1, 1, E1 + 1)).serveUnder(3, 2);
-        probe.step(new ZabInput.StorageFailed("no space left"));
-        assertThat(probe.take()).containsExactly("disconnect 3 STORAGE_FAILED", "halt STORAGE_FAILED");
+        probe.step(ZabMachine::storageFailed);
+        assertThat(probe.take()).containsExactly("disconnect 3 STORAGE_FAILED", "LOOKING ELECTION STORAGE_FAILED");
         probe.from(3, new PeerMessage.Ping(E2)).pass(60_000 * ZabProbe.MILLI);
         assertThat(probe.take()).isEmpty();
     }

@@ -134,7 +134,7 @@ class ReconfigurationTest {
 
     @Test
     void aConfigurationIsDecidedByAQuorumOfBoth() {
-        ZabProbe probe = leader().step(new ZabInput.Propose(entry(E1 + 1, "3,4,5/")));
+        ZabProbe probe = leader().step(zab -> zab.propose(entry(E1 + 1, "3,4,5/")));
         assertThat(probe.take())
                 .startsWith("configure 1,2,3/@1 pending 3,4,5/@100000001", "#3 persist 0x100000001")
                 .contains("to 1: PROPOSAL 0x100000001", "to 4: PROPOSAL 0x100000001");
@@ -155,7 +155,7 @@ class ReconfigurationTest {
     @Test
     void whoLeftDecidesNothing() {
         ZabProbe probe =
-                leader().step(new ZabInput.Propose(entry(E1 + 1, "3,4,5/"))).persistAll();
+                leader().step(zab -> zab.propose(entry(E1 + 1, "3,4,5/"))).persistAll();
         for (long learner : new long[] {1, 2, 4}) {
             probe.from(learner, new PeerMessage.Ack(E1 + 1));
         }
@@ -169,7 +169,7 @@ class ReconfigurationTest {
     /** While a configuration is not committed, all later proposals need both quorums. */
     @Test
     void whatIsBehindAPendingConfigurationWaitsForIt() {
-        ZabProbe probe = leader().step(new ZabInput.Propose(entry(E1 + 1, "3,4,5/")))
+        ZabProbe probe = leader().step(zab -> zab.propose(entry(E1 + 1, "3,4,5/")))
                 .propose(1)
                 .persistAll();
         probe.from(1, new PeerMessage.Ack(E1 + 2))
@@ -187,7 +187,7 @@ class ReconfigurationTest {
     @Test
     void aLeaderThatIsRemovedNamesTheVoterThatHasMostAndDecidesNothingMore() {
         ZabProbe probe =
-                leader().step(new ZabInput.Propose(entry(E1 + 1, "1,2,4/"))).propose(1);
+                leader().step(zab -> zab.propose(entry(E1 + 1, "1,2,4/"))).propose(1);
         probe.persistAll().from(1, new PeerMessage.Ack(E1 + 1)).forget();
         probe.from(2, new PeerMessage.Ack(E1 + 2));
         assertThat(probe.take())
@@ -204,7 +204,7 @@ class ReconfigurationTest {
     /** A removed leader stops after a time limit, even if the learners never receive the new configuration. */
     @Test
     void aRemovedLeaderStopsEvenIfItsLearnersStay() {
-        ZabProbe probe = leader().step(new ZabInput.Propose(entry(E1 + 1, "1,2,4/")));
+        ZabProbe probe = leader().step(zab -> zab.propose(entry(E1 + 1, "1,2,4/")));
         probe.persistAll().from(1, new PeerMessage.Ack(E1 + 1));
         probe.from(2, new PeerMessage.Ack(E1 + 1)).forget();
         probe.pass(3_000 * ZabProbe.MILLI);
@@ -221,9 +221,9 @@ class ReconfigurationTest {
         assertThat(probe.take())
                 .containsSubsequence(
                         "configure 1,2,4/@100000001",
-                        "apply 0x100000001",
                         "disconnect 3 RECONFIGURED",
-                        "LEADING DISCOVERY ELECTED");
+                        "LEADING DISCOVERY ELECTED",
+                        "apply 0x100000001");
     }
 
     @Test

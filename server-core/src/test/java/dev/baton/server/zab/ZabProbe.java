@@ -14,10 +14,11 @@ import dev.baton.server.zab.log.ZxidRanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
-/** A core for tests. It feeds inputs, collects outputs as text, and takes the usual steps to a phase. */
+/** A core for tests. It passes events, collects the results as text, and takes the usual steps to a phase. */
 final class ZabProbe {
     static final long MILLI = 1_000_000;
     private static final long TICK = 500 * MILLI;
@@ -25,11 +26,11 @@ final class ZabProbe {
     final ZabMachine zab;
     private final long self;
     private final int voters;
-    private final ZabOutbox outbox = new ZabOutbox();
-    private final List<ZabOutput> orders = new ArrayList<>();
-    private final List<ZabOutput> all = new ArrayList<>();
+    private final Ready ready = new RecordingReady();
+    private final List<String> outputs = new ArrayList<>();
+    private final List<StorageOp> storageOps = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private long now;
-    private long lastToken;
     private int learnerFeatures = PeerFeatures.NONE;
 
     /** Creates voter {@code self} of the voters 1 to {@code voters}. If {@code self} is larger, it is an observer. */
@@ -47,16 +48,16 @@ final class ZabProbe {
         TreeSet<Long> observers = new TreeSet<>(List.of((long) voters + 1));
         Membership membership = new Membership(
                 MajorityQuorum.of(LongStream.rangeClosed(1, voters).boxed().toList()), observers, 0, "config");
-        zab = new ZabMachine(change.apply(ZabConfig.of(self, membership, TICK, 10, 5)), state);
-        step(new ZabInput.Start());
+        zab = new ZabMachine(change.apply(ZabConfig.of(self, membership, TICK, 10, 5)), state, ready);
+        step(ZabMachine::start);
     }
 
     /** Creates a voter with the given configuration. */
     ZabProbe(ZabConfig config, PersistentZabState state) {
         self = config.self();
         voters = config.membership().quorum().voters().size();
-        zab = new ZabMachine(config, state);
-        step(new ZabInput.Start());
+        zab = new ZabMachine(config, state, ready);
+        step(ZabMachine::start);
     }
 
     /** Returns the state of a member without a snapshot, whose log has these zxids. */
@@ -70,33 +71,47 @@ final class ZabProbe {
         return new LogEntry(Zxid.of(epoch, counter), new byte[] {(byte) epoch, (byte) counter});
     }
 
-    ZabProbe step(ZabInput input) {
-        outbox.clear();
-        zab.step(input, now, outbox);
-        zab.verify();
-        for (ZabOutput order : outbox.outputs()) {
-            lastToken = Math.max(lastToken, token(order));
-            orders.add(order);
-            all.add(order);
+    /** Passes an event, and takes the results as a server does. */
+    ZabProbe step(Consumer<ZabMachine> event) {
+        zab.setTime(now);
+        event.accept(zab);
+        for (LogEntry entry = zab.pollEntry(); entry != null; entry = zab.pollEntry()) {
+            outputs.add("apply " + Zxid.format(entry.zxid()));
         }
+        for (Long learner = zab.pollSnapshotRequest(); learner != null; learner = zab.pollSnapshotRequest()) {
+            outputs.add("snapshot to " + learner);
+        }
+        for (PeerMessage.Request sync = zab.pollSync(); sync != null; sync = zab.pollSync()) {
+            outputs.add("synced " + sync.cxid());
+        }
+        while (zab.pollRoleChange() != null) {
+            // The outputs have it already.
+        }
+        ready.clear();
+        zab.verify();
         return this;
     }
 
     /** Completes all operations of the storage thread. */
     ZabProbe persistAll() {
-        return step(new ZabInput.Persisted(lastToken));
+        long last = lane().stream().mapToLong(StorageOp::token).max().orElse(0);
+        return step(core -> core.persisted(last));
     }
 
     ZabProbe from(long peer, PeerMessage message) {
-        return step(new ZabInput.FromPeer(peer, message));
+        return step(core -> {
+            if (core.received(peer, message)) {
+                outputs.add("for the server from " + peer + ": " + message);
+            }
+        });
     }
 
     ZabProbe linkUp(long peer) {
-        return step(new ZabInput.PeerUp(peer, PeerConnectionType.QUORUM));
+        return step(core -> core.peerUp(peer, PeerConnectionType.QUORUM));
     }
 
     ZabProbe linkDown(long peer) {
-        return step(new ZabInput.PeerDown(peer, PeerConnectionType.QUORUM));
+        return step(core -> core.peerDown(peer, PeerConnectionType.QUORUM));
     }
 
     /** Lets time pass, and sends every deadline on the way. */
@@ -104,7 +119,7 @@ final class ZabProbe {
         long until = now + nanos;
         while (zab.nextDeadlineNanos() <= until) {
             now = Math.max(now, zab.nextDeadlineNanos());
-            step(new ZabInput.Deadline());
+            step(ZabMachine::deadline);
         }
         now = until;
         return this;
@@ -198,107 +213,111 @@ final class ZabProbe {
         return forget();
     }
 
+    ZabProbe propose(LogEntry entry) {
+        return step(core -> core.propose(entry));
+    }
+
     ZabProbe propose(int count) {
         for (int i = 0; i < count; i++) {
             long zxid = zab.nextZxid();
-            step(new ZabInput.Propose(entry(Zxid.epoch(zxid), Zxid.counter(zxid))));
+            propose(entry(Zxid.epoch(zxid), Zxid.counter(zxid)));
         }
         return this;
     }
 
-    /** Returns the outputs since the last call as text, without traces. */
+    /** Returns the outputs since the last call as text. Zxids are hexadecimal. */
     List<String> take() {
-        List<String> text = orders.stream()
-                .filter(order -> order.kind() != ZabOutput.Kind.TRACE)
-                .filter(order -> order.kind() != ZabOutput.Kind.SAVE_ENSEMBLE)
-                .map(ZabProbe::describe)
-                .toList();
-        orders.clear();
-        return text;
+        List<String> taken = List.copyOf(outputs);
+        outputs.clear();
+        return taken;
     }
 
     ZabProbe forget() {
-        orders.clear();
+        outputs.clear();
         return this;
     }
 
     /** Returns all warnings for the operator. */
     List<String> warnings() {
-        return all.stream()
-                .filter(order ->
-                        order instanceof ZabOutput.Trace trace && trace.severity() == ZabOutput.Trace.Severity.WARN)
-                .map(order -> ((ZabOutput.Trace) order).event())
-                .toList();
+        return warnings;
     }
 
     /** Returns what this member has last stored about its ensemble. */
     EnsembleRecord storedEnsemble() {
-        return all.stream()
-                .filter(order -> order.kind() == ZabOutput.Kind.SAVE_ENSEMBLE)
-                .map(order -> ((ZabOutput.SaveEnsemble) order).ensemble())
+        return storageOps.stream()
+                .filter(op -> op.kind() == StorageOp.Kind.SAVE_ENSEMBLE)
+                .map(op -> ((StorageOp.SaveEnsemble) op).ensemble())
                 .reduce(EnsembleRecord.NONE, (before, last) -> last);
     }
 
-    /** Returns all outputs for the storage thread, in order. */
-    List<ZabOutput> lane() {
-        return all.stream().filter(order -> token(order) > 0).toList();
+    /** Returns all storage operations with a token, in order. */
+    List<StorageOp> lane() {
+        return storageOps.stream()
+                .filter(op -> op.token() != StorageOp.NO_TOKEN)
+                .toList();
     }
 
-    private static long token(ZabOutput order) {
-        return switch (order.kind()) {
-            case PERSIST -> ((ZabOutput.Persist) order).token();
-            case SET_EPOCHS -> ((ZabOutput.SetEpochs) order).token();
-            case TRUNCATE -> ((ZabOutput.Truncate) order).token();
-            case INSTALL_SNAPSHOT -> ((ZabOutput.InstallSnapshot) order).token();
-            default -> 0;
-        };
-    }
+    /** Records the work of the core in the order in which it arises. A message shows the token that it waits for. */
+    private final class RecordingReady extends Ready {
+        @Override
+        public void add(StorageOp op) {
+            storageOps.add(op);
+            String token = "#" + op.token();
+            if (op instanceof StorageOp.Append append) {
+                outputs.add(token + " persist " + Zxid.format(append.zxid()));
+            } else if (op instanceof StorageOp.SetEpochs epochs) {
+                outputs.add(token + " accepted=" + epochs.accepted() + " current=" + epochs.current());
+            } else if (op instanceof StorageOp.Truncate truncate) {
+                outputs.add(token + " truncate " + Zxid.format(truncate.zxid()));
+            } else if (op instanceof StorageOp.InstallSnapshot install) {
+                outputs.add(token + " install " + Zxid.format(install.zxid()));
+            }
+        }
 
-    /** Describes an output, with zxids in hexadecimal. Tokens appear only if a message waits for them. */
-    private static String describe(ZabOutput order) {
-        return switch (order.kind()) {
-            case SEND -> {
-                ZabOutput.Send send = (ZabOutput.Send) order;
-                yield "to " + send.to() + ": " + message(send.message())
-                        + (send.after() == 0 ? "" : " after #" + send.after());
+        @Override
+        public void add(PeerCommand command) {
+            long peer = command.peer();
+            if (command instanceof PeerCommand.Send send) {
+                addAfter(0, send);
+            } else if (command instanceof PeerCommand.Disconnect disconnect) {
+                outputs.add("disconnect " + peer + " " + disconnect.reason());
+            } else if (command instanceof PeerCommand.StreamLog log) {
+                outputs.add(
+                        "log to " + peer + ": " + Zxid.format(log.afterZxid()) + " to " + Zxid.format(log.upToZxid()));
+            } else {
+                outputs.add("connect " + ((PeerCommand.Connect) command).peer());
             }
-            case PERSIST -> {
-                ZabOutput.Persist persist = (ZabOutput.Persist) order;
-                yield "#" + persist.token() + " persist "
-                        + Zxid.format(persist.entry().zxid());
+        }
+
+        @Override
+        void addAfter(long token, PeerCommand.Send send) {
+            outputs.add("to " + send.peer() + ": " + message(send.message()) + (token == 0 ? "" : " after #" + token));
+        }
+
+        @Override
+        void add(EnsembleConfigChange change) {
+            outputs.add("configure " + change.active().text()
+                    + (change.pending() == null
+                            ? ""
+                            : " pending " + change.pending().text()));
+        }
+
+        @Override
+        protected void reportRole(RoleChange change) {
+            outputs.add(change.role() + " " + change.phase() + " " + change.reason());
+        }
+
+        @Override
+        protected void reportProblem(Severity severity, String text) {
+            if (severity == Severity.WARN) {
+                warnings.add(text);
             }
-            case SET_EPOCHS -> {
-                ZabOutput.SetEpochs epochs = (ZabOutput.SetEpochs) order;
-                yield "#" + epochs.token() + " accepted=" + epochs.accepted() + " current=" + epochs.current();
-            }
-            case TRUNCATE -> {
-                ZabOutput.Truncate truncate = (ZabOutput.Truncate) order;
-                yield "#" + truncate.token() + " truncate " + Zxid.format(truncate.zxid());
-            }
-            case INSTALL_SNAPSHOT -> {
-                ZabOutput.InstallSnapshot install = (ZabOutput.InstallSnapshot) order;
-                yield "#" + install.token() + " install " + Zxid.format(install.zxid());
-            }
-            case COMMIT ->
-                "apply " + Zxid.format(((ZabOutput.Commit) order).entry().zxid());
-            case CONNECT -> "connect " + ((ZabOutput.Connect) order).to();
-            case DISCONNECT ->
-                "disconnect " + ((ZabOutput.Disconnect) order).peer() + " " + ((ZabOutput.Disconnect) order).reason();
-            case ROLE_CHANGED -> {
-                ZabOutput.RoleChanged role = (ZabOutput.RoleChanged) order;
-                yield role.role() + " " + role.phase() + " " + role.reason();
-            }
-            case CONFIGURE -> {
-                ZabOutput.Configure configure = (ZabOutput.Configure) order;
-                yield "configure " + configure.active().text()
-                        + (configure.pending() == null
-                                ? ""
-                                : " pending " + configure.pending().text());
-            }
-            case SYNCED -> "synced " + ((ZabOutput.Synced) order).request().cxid();
-            case HALT -> "halt " + ((ZabOutput.Halt) order).reason();
-            case START_SYNC, RECEIVED, TRACE, SAVE_ENSEMBLE, LEADER_MOVE_ENDED -> order.toString();
-        };
+        }
+
+        @Override
+        protected void reportLeaderMove(long to, String problem) {
+            outputs.add(problem == null ? "moved to " + to : "not moved to " + to + ": " + problem);
+        }
     }
 
     private static String message(PeerMessage message) {

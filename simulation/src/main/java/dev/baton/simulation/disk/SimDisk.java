@@ -1,11 +1,12 @@
 package dev.baton.simulation.disk;
 
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.storage.RecoveredState;
-import dev.baton.server.storage.StorageOp;
+import dev.baton.server.storage.StorageException;
+import dev.baton.server.storage.StorageListener;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeListener;
 import dev.baton.server.txn.TxnEntry;
+import dev.baton.server.zab.StorageOp;
 import dev.baton.server.zab.identity.EnsembleRecord;
 import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.LogEntry;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -296,7 +298,7 @@ public final class SimDisk {
     }
 
     private void complete(int batch) {
-        List<ServerInput> reports = new ArrayList<>();
+        List<Consumer<StorageListener>> reports = new ArrayList<>();
         List<StorageOp> ops = new ArrayList<>();
         long token = StorageOp.NO_TOKEN;
         for (int i = 0; i < batch; i++) {
@@ -311,7 +313,8 @@ public final class SimDisk {
         }
         steps.forEach(step -> step.effect().run());
         if (token != StorageOp.NO_TOKEN) {
-            reports.add(new ServerInput.Persisted(token));
+            long last = token;
+            reports.add(listener -> listener.persisted(last));
         }
         writing = !queue.isEmpty();
         if (writing) {
@@ -330,7 +333,7 @@ public final class SimDisk {
         failed = true;
         queue.clear();
         loseUnsynced();
-        owner.onDisk(new ServerInput.StorageFailed(what));
+        owner.onDisk(listener -> listener.failed(new StorageException(what)));
     }
 
     private static int firstSync(List<Step> steps) {
@@ -343,7 +346,7 @@ public final class SimDisk {
 
     // ---- steps ----
 
-    private List<Step> plan(Iterable<StorageOp> ops, List<ServerInput> reports) {
+    private List<Step> plan(Iterable<StorageOp> ops, List<Consumer<StorageListener>> reports) {
         List<Step> steps = new ArrayList<>();
         for (StorageOp op : ops) {
             switch (op.kind()) {
@@ -409,7 +412,7 @@ public final class SimDisk {
         written.add(entry);
     }
 
-    private void planTruncate(List<Step> steps, StorageOp.Truncate cut, List<ServerInput> reports) {
+    private void planTruncate(List<Step> steps, StorageOp.Truncate cut, List<Consumer<StorageListener>> reports) {
         sync(steps);
         effect(steps, () -> snapshots.tailMap(cut.zxid(), false).clear());
         for (long first : files.descendingKeySet()) {
@@ -421,7 +424,7 @@ public final class SimDisk {
             cutTo(cut.zxid());
             if (cut.rebuildTree()) {
                 context.reached(CoveragePoint.DISK_TREE_REBUILT);
-                reports.add(new ServerInput.TreeRebuilt(cut.token(), stateAt(cut.zxid())));
+                reports.add(listener -> listener.treeRebuilt(cut.token(), stateAt(cut.zxid())));
             }
         });
     }
@@ -432,7 +435,7 @@ public final class SimDisk {
         syncedZxid = Math.min(syncedZxid, zxid);
     }
 
-    private void install(StorageOp.InstallSnapshot install, List<ServerInput> reports) {
+    private void install(StorageOp.InstallSnapshot install, List<Consumer<StorageListener>> reports) {
         Snapshot snapshot = receivedAt(install.zxid());
         received.remove(install.zxid());
         context.reached(CoveragePoint.DISK_SNAPSHOT_INSTALLED);
@@ -441,7 +444,8 @@ public final class SimDisk {
         snapshots.put(install.zxid(), snapshot);
         written.reset(install.zxid(), snapshot.chain());
         syncedZxid = install.zxid();
-        reports.add(new ServerInput.TreeRebuilt(install.token(), SnapshotBodies.load(snapshot.body(), install.zxid())));
+        reports.add(listener ->
+                listener.treeRebuilt(install.token(), SnapshotBodies.load(snapshot.body(), install.zxid())));
     }
 
     private void beginSnapshot(long zxid) {
@@ -450,9 +454,9 @@ public final class SimDisk {
         own.clear();
     }
 
-    private void endSnapshot(boolean ok, List<ServerInput> reports) {
+    private void endSnapshot(boolean ok, List<Consumer<StorageListener>> reports) {
         ownOpen = false;
-        reports.add(new ServerInput.SnapshotDone(ownZxid, ok));
+        reports.add(listener -> listener.snapshotDone(ownZxid, ok));
     }
 
     private void write(byte[] bytes) {
@@ -475,12 +479,12 @@ public final class SimDisk {
         return true;
     }
 
-    private void purge(int kept, List<ServerInput> reports) {
+    private void purge(int kept, List<Consumer<StorageListener>> reports) {
         while (snapshots.size() > kept) {
             snapshots.pollFirstEntry();
         }
         forgetBelow(snapshots.firstKey());
-        reports.add(new ServerInput.LogPurged(snapshots.firstKey()));
+        reports.add(listener -> listener.purged(snapshots.firstKey()));
     }
 
     private void forgetBelow(long zxid) {

@@ -1,6 +1,5 @@
 package dev.baton.simulation.fault;
 
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SimContext;
@@ -165,7 +164,7 @@ public final class FaultInjector {
                     compoundFaults.replaceDisk(server, nanos, fault.amount() == 1);
                 }
             }
-            case MOVE_LEADER -> server.step(new ServerInput.MoveLeader(fault.other()));
+            case MOVE_LEADER -> server.step(machine -> machine.moveLeader(fault.other()));
             case FALSE_STARTS -> {
                 if (server.isLeader() && servers.size() > 2) {
                     compoundFaults.falseStarts(server, fault.amount());
@@ -283,7 +282,7 @@ public final class FaultInjector {
             long zxid = server.view().digest().zxid();
             if (server.disk().keepOnlySnapshotAt(zxid)) {
                 reached(CoveragePoint.FAULT_PURGE);
-                server.step(new ServerInput.LogPurged(zxid));
+                server.step(machine -> machine.purged(zxid));
             }
         }
     }

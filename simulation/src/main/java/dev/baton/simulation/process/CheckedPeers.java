@@ -1,9 +1,9 @@
 package dev.baton.simulation.process;
 
 import dev.baton.server.driver.PeerConnections;
-import dev.baton.server.statemachine.EnsembleConfigChange;
-import dev.baton.server.statemachine.PeerCommand;
 import dev.baton.server.storage.SnapshotReceiver;
+import dev.baton.server.zab.EnsembleConfigChange;
+import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.simulation.context.CoveragePoint;

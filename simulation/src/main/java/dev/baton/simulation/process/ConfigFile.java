@@ -1,9 +1,9 @@
 package dev.baton.simulation.process;
 
 import dev.baton.server.quorum.Membership;
-import dev.baton.server.statemachine.EnsembleConfigChange;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.TxnMembershipCodec;
+import dev.baton.server.zab.EnsembleConfigChange;
 import dev.baton.server.zab.ZabConfig;
 import org.jspecify.annotations.Nullable;
 

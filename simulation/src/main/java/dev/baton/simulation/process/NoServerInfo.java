@@ -10,8 +10,8 @@ import dev.baton.server.net.admin.SessionEnds;
 import dev.baton.server.net.admin.Setting;
 import dev.baton.server.net.admin.Snapshots;
 import dev.baton.server.net.admin.StoredData;
+import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.storage.StartTimes;
 import java.util.List;
@@ -118,7 +118,7 @@ enum NoServerInfo implements ServerInfo {
     }
 
     @Override
-    public void submit(ServerInput order) {}
+    public void submit(Consumer<Server> order) {}
 
     @Override
     public void report(Consumer<ServerEvents> event) {}

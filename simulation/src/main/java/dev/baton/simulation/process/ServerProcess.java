@@ -13,9 +13,8 @@ import dev.baton.server.net.peer.PeerSecurity;
 import dev.baton.server.net.peer.PeerSettings;
 import dev.baton.server.net.peer.PeerTransport;
 import dev.baton.server.quorum.Membership;
+import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerConfig;
-import dev.baton.server.statemachine.ServerOutbox;
-import dev.baton.server.statemachine.ServerStateMachine;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
@@ -43,8 +42,7 @@ final class ServerProcess {
     final SimEventLoop loop;
     final SimSockets sockets;
     final SimStorage storage;
-    final ServerStateMachine machine;
-    final ServerOutbox out = new ServerOutbox();
+    final Server machine;
     final ServerDriver driver;
     private final ClientAcceptor clients;
 
@@ -58,10 +56,10 @@ final class ServerProcess {
         ServerEventLoop eventLoop = sockets.eventLoop(server::onDefect);
         StorageCompletions completions = new StorageCompletions(loop, server::onDefect);
         storage = new SimStorage(server, completions);
-        machine = new ServerStateMachine(config, storage.recover());
+        machine = new Server(config, storage.recover());
         // At random, the disk takes no bytes of snapshots. Meanwhile, they must keep the old state of changed znodes.
         LongSupplier snapshotBytes = () -> random.oneIn(SNAPSHOT_SLICE_ONE_IN) ? 0 : Long.MAX_VALUE;
-        driver = new ServerDriver(loop, machine, storage, completions, snapshotBytes, server::onHalt, clock, out);
+        driver = new ServerDriver(loop, machine, storage, completions, snapshotBytes, server::onHalt, clock);
         clients = new ClientAcceptor(
                 eventLoop,
                 driver,

@@ -1,17 +1,18 @@
 package dev.baton.simulation.process;
 
+import dev.baton.server.driver.Halt;
 import dev.baton.server.statemachine.ClientChannel;
 import dev.baton.server.statemachine.ClientClose;
 import dev.baton.server.statemachine.CloseReason;
-import dev.baton.server.statemachine.EnsembleConfigChange;
-import dev.baton.server.statemachine.Halt;
+import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.statemachine.ServerView;
-import dev.baton.server.storage.StorageOp;
+import dev.baton.server.storage.StorageListener;
+import dev.baton.server.zab.EnsembleConfigChange;
+import dev.baton.server.zab.Severity;
+import dev.baton.server.zab.StorageOp;
 import dev.baton.server.zab.TransitionReason;
-import dev.baton.server.zab.ZabOutput;
 import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.log.LogEntry;
@@ -288,7 +289,7 @@ public final class SimServer implements SocketOwner, DiskOwner {
     // ---- events ----
 
     /** Passes an input to the state machine. */
-    public void step(ServerInput input) {
+    public void step(Consumer<Server> input) {
         handle(() -> running().driver.input(input));
     }
 
@@ -338,7 +339,7 @@ public final class SimServer implements SocketOwner, DiskOwner {
     }
 
     @Override
-    public void onDisk(ServerInput report) {
+    public void onDisk(Consumer<StorageListener> report) {
         whenAwake(() -> handle(() -> running().storage.report(report)));
     }
 
@@ -376,9 +377,9 @@ public final class SimServer implements SocketOwner, DiskOwner {
         publishing = true;
         ledBefore = leads();
         ServerProcess now = running();
-        now.out.events().forEach(event -> event.accept(events));
-        now.out.events().forEach(event -> event.accept(listener));
-        for (ClientClose close : now.out.closes()) {
+        now.machine.out().events().forEach(event -> event.accept(events));
+        now.machine.out().events().forEach(event -> event.accept(listener));
+        for (ClientClose close : now.machine.out().closes()) {
             onClose(close.reason());
             Host client = clients.get(SimSockets.hostOf(close.channel().peer()));
             if (client != null) {
@@ -521,10 +522,10 @@ public final class SimServer implements SocketOwner, DiskOwner {
         }
 
         @Override
-        public void ensembleProblem(ZabOutput.Trace.Severity severity, String text) {
+        public void ensembleProblem(Severity severity, String text) {
             print(text);
             ViolationError.unless(
-                    severity != ZabOutput.Trace.Severity.ERROR || cluster.hasHostileMember(),
+                    severity != Severity.ERROR || cluster.hasHostileMember(),
                     "ERROR",
                     "member %s reports: %s",
                     number,

@@ -1,13 +1,13 @@
 package dev.baton.simulation.process;
 
 import dev.baton.server.driver.StorageCompletions;
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.storage.LogCursor;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.Storage;
 import dev.baton.server.storage.StorageException;
-import dev.baton.server.storage.StorageOp;
+import dev.baton.server.storage.StorageListener;
+import dev.baton.server.zab.StorageOp;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.ViolationError;
@@ -16,6 +16,7 @@ import dev.baton.simulation.disk.SnapshotBodies;
 import dev.baton.wire.io.WireWriter;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The storage of one process on its simulated disk. */
@@ -41,20 +42,8 @@ final class SimStorage implements Storage {
     }
 
     /** Passes a report of the disk to the event loop, as the threads of the storage do. */
-    void report(ServerInput report) {
-        if (report instanceof ServerInput.Persisted persisted) {
-            completions.persisted(persisted.token());
-        } else if (report instanceof ServerInput.TreeRebuilt rebuilt) {
-            completions.treeRebuilt(rebuilt.token(), rebuilt.tree());
-        } else if (report instanceof ServerInput.SnapshotDone done) {
-            completions.snapshotDone(done.zxid(), done.ok());
-        } else if (report instanceof ServerInput.LogPurged purged) {
-            completions.purged(purged.zxid());
-        } else if (report instanceof ServerInput.StorageFailed failed) {
-            completions.failed(new StorageException(failed.reason()));
-        } else {
-            throw new IllegalArgumentException("a disk reports " + report);
-        }
+    void report(Consumer<StorageListener> report) {
+        report.accept(completions);
     }
 
     @Override

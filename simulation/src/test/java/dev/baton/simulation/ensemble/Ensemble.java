@@ -6,7 +6,6 @@ import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.statemachine.SessionPolicy;
 import dev.baton.server.zab.PeerMessage;
@@ -316,12 +315,12 @@ final class Ensemble implements SimCluster {
 
     /** Lets an operator end a session at this member. */
     void expire(ScriptedClient client, SimServer at) {
-        at.step(new ServerInput.ExpireSession(client.id()));
+        at.step(s -> s.expire(client.id()));
     }
 
     /** Tells the leader whether the socket to a learner is full. While it is, the learner gets pings, but no proposals. */
     void congest(SimServer learner, boolean full) {
-        leader().step(new ServerInput.PeerCongestion(learner.address(), full));
+        leader().step(s -> s.congested(learner.address(), full));
     }
 
     /** Returns the events of a member that begin with this text, for example {@code sessionEnded[17, true}. */

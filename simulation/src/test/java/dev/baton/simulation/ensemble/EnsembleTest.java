@@ -6,7 +6,6 @@ import dev.baton.data.ErrorCode;
 import dev.baton.data.WatchEventType;
 import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.statemachine.ServerConfig;
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.statemachine.ServerLimits;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.zab.PeerMessage;
@@ -497,7 +496,7 @@ class EnsembleTest {
         WireWriter body = new WireWriter();
         new SetData.Request("/", new byte[bytesMax / 10], -1).writeTo(body);
         for (int i = 0; i < 40; i++) {
-            leader.step(new ServerInput.FromPeer(
+            leader.step(s -> s.received(
                     follower.address(),
                     new PeerMessage.Request(client.id(), -1, OpCode.SET_DATA.code(), body.toByteArray(), List.of())));
         }

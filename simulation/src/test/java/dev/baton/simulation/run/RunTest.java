@@ -49,7 +49,9 @@ class RunTest {
     void whatADeadClientHasIsFreeInTheEndAlthoughEpochsAreShort() {
         List<Fault> faults = Fault.parse("262000:CLIENT_CRASH:103:1:1000:1,"
                 + "263000:CLIENT_CRASH:104:1:1000:1,264000:CLIENT_CRASH:105:1:1000:1");
-        assertThat(new Simulation(1_783, faults, false).run().epochs()).isGreaterThanOrEqualTo(10);
+        Simulation.Result result = new Simulation(1_783, faults, false).run();
+        assertThat(result.decided()).isGreaterThan(500);
+        assertThat(result.decided() / result.epochs()).isLessThanOrEqualTo(100);
     }
 
     /**

@@ -1,7 +1,6 @@
 package dev.baton.server.net.admin;
 
 import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.statemachine.ServerView.Mode;
 import java.util.concurrent.CompletableFuture;
@@ -77,7 +76,7 @@ public final class LeaderMoves implements ServerEvents {
     private CompletableFuture<Moved> begin(long from, long to, ServerInfo info) {
         Move move = new Move(from, to, System.nanoTime(), new CompletableFuture<>());
         running = move;
-        info.submit(new ServerInput.MoveLeader(to));
+        info.submit(machine -> machine.moveLeader(to));
         return move.result().orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS).exceptionally(failure -> {
             throw failure instanceof AdminException refusal
                     ? refusal

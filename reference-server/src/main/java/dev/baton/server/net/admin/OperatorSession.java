@@ -4,7 +4,7 @@ import dev.baton.data.ErrorCode;
 import dev.baton.server.driver.LoopClientChannel;
 import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.statemachine.RemoteClient;
-import dev.baton.server.statemachine.ServerInput;
+import dev.baton.server.statemachine.Server;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.op.Auth;
 import dev.baton.wire.op.CloseSession;
@@ -30,7 +30,7 @@ final class OperatorSession extends LoopClientChannel {
     /** The channels of sockets have positive numbers. */
     private static final long CHANNEL = -1;
 
-    private final Consumer<ServerInput> server;
+    private final Consumer<Consumer<Server>> server;
 
     /** The requests without a reply, in their order. The first one is the handshake. */
     private final Deque<CompletableFuture<ErrorCode>> waiting = new ArrayDeque<>();
@@ -39,7 +39,7 @@ final class OperatorSession extends LoopClientChannel {
     private boolean ended;
     private int lastXid;
 
-    private OperatorSession(RemoteClient operator, Consumer<ServerInput> server) {
+    private OperatorSession(RemoteClient operator, Consumer<Consumer<Server>> server) {
         super(CHANNEL, operator);
         this.server = server;
     }
@@ -54,9 +54,9 @@ final class OperatorSession extends LoopClientChannel {
         Operator operator = context.request().operator();
         OperatorSession session =
                 new OperatorSession(new RemoteClient(operator.address(), 0, operator.proved()), context.info()::submit);
-        session.server.accept(new ServerInput.ClientOpened(session));
+        session.server.accept(machine -> machine.opened(session));
         session.waiting.add(new CompletableFuture<>());
-        session.server.accept(new ServerInput.ClientConnect(
+        session.server.accept(machine -> machine.connect(
                 session, new ConnectRequest(0, 0, TIMEOUT_MILLIS, 0, new byte[ConnectResponse.PASSWORD_BYTES], false)));
         if (!operator.scheme().isEmpty()) {
             session.send(ReservedXids.AUTH, new Auth.Request(0, operator.scheme(), operator.proof()));
@@ -80,7 +80,7 @@ final class OperatorSession extends LoopClientChannel {
             reply.completeExceptionally(interrupted());
         } else {
             waiting.add(reply);
-            server.accept(new ServerInput.ClientRequest(this, xid, request));
+            server.accept(machine -> machine.request(this, xid, request));
         }
         return reply;
     }
@@ -150,7 +150,7 @@ final class OperatorSession extends LoopClientChannel {
             return;
         }
         ended = true;
-        server.accept(new ServerInput.ClientClosed(this));
+        server.accept(machine -> machine.closed(this));
         waiting.forEach(request -> request.completeExceptionally(interrupted()));
         waiting.clear();
     }

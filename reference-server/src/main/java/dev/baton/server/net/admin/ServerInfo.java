@@ -1,7 +1,7 @@
 package dev.baton.server.net.admin;
 
+import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.storage.StartTimes;
 import java.util.List;
@@ -82,7 +82,7 @@ public interface ServerInfo {
     int shedConnections(int percentage);
 
     /** Passes an input to the state machine, for a command of an operator. */
-    void submit(ServerInput input);
+    void submit(Consumer<Server> input);
 
     /** Passes an event to the listeners of the server. */
     void report(Consumer<ServerEvents> event);

@@ -2,7 +2,6 @@ package dev.baton.server.net.admin;
 
 import dev.baton.server.statemachine.ClientChannel;
 import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.zab.TransitionReason;
 import dev.baton.server.zab.ZabPhase;
@@ -39,7 +38,7 @@ public final class SessionEnds implements ServerEvents {
 
     private CompletableFuture<Boolean> end(long id, ServerInfo info) {
         CompletableFuture<Boolean> ended = waiting.computeIfAbsent(id, key -> new CompletableFuture<>());
-        info.submit(new ServerInput.ExpireSession(id));
+        info.submit(server -> server.expire(id));
         return ended;
     }
 

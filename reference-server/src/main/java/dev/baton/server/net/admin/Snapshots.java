@@ -1,7 +1,7 @@
 package dev.baton.server.net.admin;
 
+import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.statemachine.ServerView.Mode;
 import dev.baton.server.storage.SnapshotReceiver;
 import java.io.IOException;
@@ -123,7 +123,7 @@ public final class Snapshots implements ServerEvents {
         snapshotRate.admit();
         CompletableFuture<Long> published = new CompletableFuture<>();
         wanted.add(published);
-        context.info().submit(new ServerInput.TakeSnapshot());
+        context.info().submit(Server::takeSnapshot);
         return published
                 .orTimeout(ANSWER_MINUTES_MAX, TimeUnit.MINUTES)
                 .thenApply(zxid -> new Taken(zxid, store.fileOf(zxid), streaming));
@@ -231,7 +231,7 @@ public final class Snapshots implements ServerEvents {
             return;
         }
         restoring = restored;
-        context.info().submit(new ServerInput.Restore(zxid));
+        context.info().submit(machine -> machine.restore(zxid));
     }
 
     @Override

@@ -6,7 +6,6 @@ import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.net.FrameBuffer;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.sasl.SaslExchange;
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.op.Auth;
@@ -87,7 +86,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     public void channelActive(ChannelHandlerContext ctx) {
         handshakeTimer = ctx.executor()
                 .schedule(() -> refuse(RefusalReason.HANDSHAKE_TIMEOUT), handshakeMillis, TimeUnit.MILLISECONDS);
-        driver.input(new ServerInput.ClientOpened(channel));
+        driver.input(server -> server.opened(channel));
     }
 
     @Override
@@ -99,7 +98,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         if (!channel.isEnding()) {
             acceptor.dropped();
         }
-        driver.input(new ServerInput.ClientClosed(channel));
+        driver.input(server -> server.closed(channel));
     }
 
     @Override
@@ -165,28 +164,30 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         }
         endHandshake();
         state = State.OPEN;
-        driver.input(new ServerInput.ClientConnect(channel, request));
+        driver.input(server -> server.connect(channel, request));
     }
 
     private void request(int xid, int type) {
-        OpCode op = OpCode.of(type);
-        OpRequest request = null;
-        if (op != null) {
-            try {
-                request = op.decodeRequest(reader);
-            } catch (MalformedRecordException e) {
-                LOG.debug("request cannot be decoded op={} client={} cause={}", op, channel.peer(), e.getMessage());
-            }
-        }
+        OpRequest request = decode(OpCode.of(type));
         if (request == null) {
-            driver.input(new ServerInput.ClientMalformed(channel, xid, type));
+            driver.input(server -> server.malformed(channel, xid, type));
         } else if (sasl != null && request instanceof Sasl.Request step) {
             check(xid, () -> sasl.step(step.token()));
         } else if (request instanceof Auth.Request auth && acceptor.providerOf(auth.scheme()) != null) {
             InetAddress client = channel.channel().remoteAddress().getAddress();
             check(xid, () -> answerOfProvider(auth, client));
         } else {
-            driver.input(new ServerInput.ClientRequest(channel, xid, request));
+            driver.input(server -> server.request(channel, xid, request));
+        }
+    }
+
+    /** Returns the request in the rest of the frame, or null if its operation is unknown or its body is malformed. */
+    private @Nullable OpRequest decode(@Nullable OpCode op) {
+        try {
+            return op == null ? null : op.decodeRequest(reader);
+        } catch (MalformedRecordException e) {
+            LOG.debug("request cannot be decoded op={} client={} cause={}", op, channel.peer(), e.getMessage());
+            return null;
         }
     }
 
@@ -216,7 +217,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         channel.checking(false);
-        driver.input(new ServerInput.ClientProof(channel, xid, proof));
+        driver.input(server -> server.checked(channel, xid, proof));
         frames.accept(Unpooled.EMPTY_BUFFER, acceptor.sharedArray());
         takeFrames();
         frames.keepRest();
@@ -260,7 +261,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (ctx.channel().isWritable()) {
             channel.flush();
-            driver.input(new ServerInput.ClientDrained(channel));
+            driver.input(server -> server.drained(channel));
         } else if (!progressWatched) {
             progressWatched = true;
             watchProgress(ctx);

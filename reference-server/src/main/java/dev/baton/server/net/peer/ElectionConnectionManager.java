@@ -4,7 +4,7 @@ import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.FrameBuffer.SharedArray;
 import dev.baton.server.net.NameLookup;
 import dev.baton.server.net.ServerEventLoop;
-import dev.baton.server.statemachine.ServerInput;
+import dev.baton.server.statemachine.PeerListener;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.election.Notification;
@@ -60,7 +60,7 @@ final class ElectionConnectionManager {
     private final Dialer dialer;
     private final PeerSasl sasl;
     private final PeerRefusalCounter refusals;
-    private final Consumer<ServerInput> node;
+    private final Consumer<Consumer<PeerListener>> node;
     private final BiConsumer<Long, Notification> listener;
     private final SharedArray sharedArray = new SharedArray();
     private final SortedMap<Long, PeerDialState> peers = new TreeMap<>();
@@ -226,7 +226,7 @@ final class ElectionConnectionManager {
             replacedCount++;
             eventLoop.executor().schedule(() -> replacedCount--, REPLACED_SECONDS, TimeUnit.SECONDS);
             if (replacedCount == REPLACED_MAX) {
-                node.accept(new ServerInput.PeerDuplicated(peer, String.valueOf(address)));
+                node.accept(listener -> listener.duplicated(peer, String.valueOf(address)));
             }
         }
 
@@ -234,7 +234,7 @@ final class ElectionConnectionManager {
         private void reportFailure(String reason) {
             if (!closed && !reason.equals(failure)) {
                 failure = reason;
-                node.accept(new ServerInput.PeerUnreachable(peer, reason));
+                node.accept(listener -> listener.unreachable(peer, reason));
             }
         }
 
@@ -269,7 +269,7 @@ final class ElectionConnectionManager {
             PeerSasl sasl,
             PeerRefusalCounter refusals,
             BiConsumer<Long, Notification> listener,
-            Consumer<ServerInput> node) {
+            Consumer<Consumer<PeerListener>> node) {
         this.eventLoop = eventLoop;
         this.settings = settings;
         this.dialer = dialer;
@@ -465,7 +465,7 @@ final class ElectionConnectionManager {
             // After the login, the peer would replace the connection that it has just opened.
             contact.loggingIn.close();
         }
-        node.accept(new ServerInput.PeerUp(peer, PeerConnectionType.ELECTION));
+        node.accept(listener -> listener.peerUp(peer, PeerConnectionType.ELECTION));
     }
 
     /** Stops using the connection to a peer, because the peer has opened another one from this address. */
@@ -483,7 +483,7 @@ final class ElectionConnectionManager {
         } else {
             old.close();
         }
-        node.accept(new ServerInput.PeerDown(peer.peer, PeerConnectionType.ELECTION));
+        node.accept(listener -> listener.peerDown(peer.peer, PeerConnectionType.ELECTION));
     }
 
     private static void closeReplaced(PeerDialState peer, ElectionConnection old, InetSocketAddress newcomer) {
@@ -499,7 +499,7 @@ final class ElectionConnectionManager {
             contact.isUseful = true;
             contact.retryMillis = RETRY_MILLIS_MIN;
             listener.accept(peer, notification);
-            node.accept(new ServerInput.FromPeer(peer, new PeerMessage.Election(notification)));
+            node.accept(listener -> listener.received(peer, new PeerMessage.Election(notification)));
         }
     }
 
@@ -521,7 +521,7 @@ final class ElectionConnectionManager {
         if (contact != null && contact.connection == connection) {
             contact.connection = null;
             if (!closed) {
-                node.accept(new ServerInput.PeerDown(peer, PeerConnectionType.ELECTION));
+                node.accept(listener -> listener.peerDown(peer, PeerConnectionType.ELECTION));
                 if (settings.isPeer(peer) && contact.isUseful) {
                     contact.dial();
                 } else if (settings.isPeer(peer)) {

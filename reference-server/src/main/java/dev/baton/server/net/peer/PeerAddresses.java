@@ -3,7 +3,7 @@ package dev.baton.server.net.peer;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.quorum.Membership;
-import dev.baton.server.statemachine.EnsembleConfigChange;
+import dev.baton.server.zab.EnsembleConfigChange;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

@@ -5,11 +5,11 @@ import dev.baton.server.driver.PeerConnections;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.NameLookup;
 import dev.baton.server.net.ServerEventLoop;
-import dev.baton.server.statemachine.EnsembleConfigChange;
-import dev.baton.server.statemachine.PeerCommand;
-import dev.baton.server.statemachine.ServerInput;
+import dev.baton.server.statemachine.PeerListener;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.Storage;
+import dev.baton.server.zab.EnsembleConfigChange;
+import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.election.Notification;
 import java.net.InetAddress;
@@ -80,7 +80,7 @@ public final class PeerTransport implements PeerConnections {
             PeerSettings settings,
             Storage storage,
             LongSupplier intakeBytesPending,
-            Consumer<ServerInput> node,
+            Consumer<Consumer<PeerListener>> node,
             Consumer<EnsembleConfigChange> configWriter) {
         this(eventLoop, settings, storage, intakeBytesPending, node, configWriter, Blocking.threads(eventLoop));
     }
@@ -91,7 +91,7 @@ public final class PeerTransport implements PeerConnections {
             PeerSettings settings,
             Storage storage,
             LongSupplier intakeBytesPending,
-            Consumer<ServerInput> node,
+            Consumer<Consumer<PeerListener>> node,
             Consumer<EnsembleConfigChange> configWriter,
             Blocking blocking) {
         this.settings = settings;

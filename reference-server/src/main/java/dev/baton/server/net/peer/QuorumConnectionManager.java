@@ -4,10 +4,10 @@ import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.FrameBuffer.SharedArray;
 import dev.baton.server.net.NameLookup;
 import dev.baton.server.net.ServerEventLoop;
-import dev.baton.server.statemachine.PeerCommand;
-import dev.baton.server.statemachine.ServerInput;
+import dev.baton.server.statemachine.PeerListener;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.Storage;
+import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.wire.SnapshotStream;
@@ -45,7 +45,7 @@ final class QuorumConnectionManager {
     private final Storage storage;
     private final LongSupplier intakeBytesPending;
     private final Executor worker;
-    private final Consumer<ServerInput> node;
+    private final Consumer<Consumer<PeerListener>> node;
     private final SharedArray sharedArray = new SharedArray();
     private final ToldAddresses addresses;
     private final SortedMap<Long, QuorumConnection> connections = new TreeMap<>();
@@ -83,9 +83,9 @@ final class QuorumConnectionManager {
                 if (current) {
                     attempt = null;
                     if (!failure.isEmpty()) {
-                        node.accept(new ServerInput.PeerUnreachable(leader, failure));
+                        node.accept(listener -> listener.unreachable(leader, failure));
                     }
-                    node.accept(new ServerInput.PeerDown(leader, PeerConnectionType.QUORUM));
+                    node.accept(listener -> listener.peerDown(leader, PeerConnectionType.QUORUM));
                 }
                 return;
             }
@@ -95,7 +95,7 @@ final class QuorumConnectionManager {
             connections.put(leader, connection);
             toLeader = connection;
             channel.pipeline().addLast(connection);
-            node.accept(new ServerInput.PeerUp(leader, PeerConnectionType.QUORUM));
+            node.accept(listener -> listener.peerUp(leader, PeerConnectionType.QUORUM));
             channel.config().setAutoRead(true);
         }
     }
@@ -111,7 +111,7 @@ final class QuorumConnectionManager {
             Storage storage,
             LongSupplier intakeBytesPending,
             Executor worker,
-            Consumer<ServerInput> node) {
+            Consumer<Consumer<PeerListener>> node) {
         this.eventLoop = eventLoop;
         this.settings = settings;
         this.dialer = dialer;
@@ -168,12 +168,12 @@ final class QuorumConnectionManager {
         QuorumConnection old = connections.get(info.sid());
         if (old != null) {
             old.closeQuietly();
-            node.accept(new ServerInput.PeerDown(info.sid(), PeerConnectionType.QUORUM));
+            node.accept(listener -> listener.peerDown(info.sid(), PeerConnectionType.QUORUM));
         }
         connection.belongTo(info.sid());
         connections.put(info.sid(), connection);
-        node.accept(new ServerInput.PeerUp(info.sid(), PeerConnectionType.QUORUM));
-        node.accept(new ServerInput.FromPeer(info.sid(), info));
+        node.accept(listener -> listener.peerUp(info.sid(), PeerConnectionType.QUORUM));
+        node.accept(listener -> listener.received(info.sid(), info));
         return true;
     }
 
@@ -186,7 +186,7 @@ final class QuorumConnectionManager {
                 // The other packets need no log line.
             }
         }
-        node.accept(new ServerInput.FromPeer(connection.peer(), message));
+        node.accept(listener -> listener.received(connection.peer(), message));
     }
 
     private static void synchronising(QuorumConnection connection, String by, long zxid) {
@@ -200,7 +200,7 @@ final class QuorumConnectionManager {
     void congested(QuorumConnection connection, boolean much) {
         eventLoop.executor().execute(() -> {
             if (!connection.isSilent() && connections.get(connection.peer()) == connection) {
-                node.accept(new ServerInput.PeerCongestion(connection.peer(), much));
+                node.accept(listener -> listener.congested(connection.peer(), much));
             }
         });
     }
@@ -220,7 +220,7 @@ final class QuorumConnectionManager {
         eventLoop.executor().execute(() -> {
             if (!connection.isSilent() && !closed) {
                 forget(connection);
-                node.accept(new ServerInput.PeerDown(connection.peer(), PeerConnectionType.QUORUM));
+                node.accept(listener -> listener.peerDown(connection.peer(), PeerConnectionType.QUORUM));
             }
         });
     }
@@ -303,7 +303,7 @@ final class QuorumConnectionManager {
             @Override
             public void done(long zxid, boolean ok) {
                 connection.streamed();
-                node.accept(new ServerInput.LogStreamed(order.peer(), zxid, ok));
+                node.accept(listener -> listener.logStreamed(order.peer(), zxid, ok));
             }
         };
         connection.stream(
@@ -330,7 +330,7 @@ final class QuorumConnectionManager {
     }
 
     void snapshotProgress(QuorumConnection connection, boolean complete) {
-        node.accept(new ServerInput.SnapshotProgress(connection.peer(), complete));
+        node.accept(listener -> listener.snapshotProgress(connection.peer(), complete));
     }
 
     boolean isIntakeFull() {
@@ -341,7 +341,7 @@ final class QuorumConnectionManager {
         for (QuorumConnection connection : List.copyOf(connections.values())) {
             if (connection.takeReceived(receiver)) {
                 if (ok) {
-                    node.accept(new ServerInput.SnapshotReceived(connection.peer(), receiver.zxid()));
+                    node.accept(listener -> listener.snapshotReceived(connection.peer(), receiver.zxid()));
                 } else {
                     connection.refuse(PeerRefusalReason.BAD_SNAPSHOT, "0x" + Long.toHexString(receiver.zxid()));
                 }

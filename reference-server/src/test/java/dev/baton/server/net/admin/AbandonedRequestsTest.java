@@ -3,21 +3,23 @@ package dev.baton.server.net.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.auth.IpAddress;
-import dev.baton.server.statemachine.ServerInput;
+import dev.baton.server.session.SessionPasswords;
+import dev.baton.server.statemachine.Server;
+import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.SnapshotReceiver;
-import dev.baton.server.zab.ZabPhase;
+import dev.baton.server.zab.StorageOp;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A command changes nothing after its sender has stopped waiting for the answer. */
@@ -25,8 +27,9 @@ class AbandonedRequestsTest {
     /** The tasks of the event loop. */
     private final Queue<Runnable> eventLoop = new ArrayDeque<>();
 
-    private final List<ServerInput> inputs = new ArrayList<>();
-    private final ServerView view = fake(ServerView.class, Map.of("ensemble", standalone(), "serverStats", stats()));
+    private final Server server =
+            new Server(ServerConfig.standalone(SessionPasswords.apacheCompatible()), RecoveredState.empty());
+    private final ServerView view = server.view();
     private boolean waits = true;
     private boolean discarded;
     private Consumer<Boolean> checked = ok -> {};
@@ -38,23 +41,20 @@ class AbandonedRequestsTest {
                     "readFiles",
                     CompletableFuture.completedFuture(FileFacts.NONE)));
 
-    /** Returns an object whose methods return these values, and record the inputs for the state machine. */
+    /** Returns an object whose methods return these values, and pass events to the server. */
+    @SuppressWarnings("unchecked")
     private <T> T fake(Class<T> type, Map<String, Object> answers) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, given) -> {
             if (method.getName().equals("submit")) {
-                inputs.add((ServerInput) given[0]);
+                ((Consumer<Server>) given[0]).accept(server);
             }
             return answers.get(method.getName());
         }));
     }
 
-    private static ServerView.EnsembleStats standalone() {
-        return new ServerView.EnsembleStats(
-                ServerView.Mode.STANDALONE, ZabPhase.BROADCAST, -1, 0, 0, 0, 0, 1, true, Collections.emptySortedSet());
-    }
-
-    private static ServerView.ServerStats stats() {
-        return new ServerView.ServerStats(1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, null, null, null, null);
+    @BeforeEach
+    void start() {
+        server.beginTurn(0, 0);
     }
 
     /** Receives a snapshot, and reports the result of its check when the test says so. */
@@ -117,7 +117,7 @@ class AbandonedRequestsTest {
         assertThat(answer).isCompletedExceptionally();
         checked.accept(true);
         runEventLoop();
-        assertThat(inputs).isEmpty();
+        assertThat(server.out().storageOps()).isEmpty();
     }
 
     /** The disk can need longer to check the snapshot than the client waits. */
@@ -128,7 +128,7 @@ class AbandonedRequestsTest {
         waits = false;
         checked.accept(true);
         runEventLoop();
-        assertThat(inputs).isEmpty();
+        assertThat(server.out().storageOps()).isEmpty();
         assertThat(answer).isCompletedExceptionally();
         assertThat(discarded).isTrue();
 
@@ -137,7 +137,7 @@ class AbandonedRequestsTest {
         runEventLoop();
         checked.accept(true);
         runEventLoop();
-        assertThat(inputs).hasSize(1).allSatisfy(input -> assertThat(input).isInstanceOf(ServerInput.Restore.class));
+        assertThat(server.out().storageOps()).singleElement().isInstanceOf(StorageOp.InstallSnapshot.class);
     }
 
     /** Otherwise many requests at once would keep clients waiting. */

@@ -1,10 +1,10 @@
 package dev.baton.server.net.peer;
 
+import static dev.baton.server.net.peer.PeerEvent.event;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.server.PortReservation;
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.election.Notification;
@@ -85,7 +85,7 @@ class ElectionConnectionsTest extends PeerSuite {
             assertThat(called.getInputStream().readNBytes(hello(2).length)).isEqualTo(hello(2));
             two.awaitTold(up(1, PeerConnectionType.ELECTION));
             called.getOutputStream().write(frame(vote(1)));
-            two.awaitTold(new ServerInput.FromPeer(1, vote(1)));
+            two.awaitTold(event(listener -> listener.received(1, vote(1))));
             two.send(1, vote(2));
             assertThat(called.getInputStream().readNBytes(frame(vote(2)).length))
                     .isEqualTo(frame(vote(2)));
@@ -148,9 +148,10 @@ class ElectionConnectionsTest extends PeerSuite {
         two.getOutputStream().write(old);
 
         one.awaitTold(up(2, PeerConnectionType.ELECTION));
-        one.awaitTold(new ServerInput.FromPeer(
+        one.awaitTold(event(listener -> listener.received(
                 2,
-                new PeerMessage.Election(new Notification(PeerState.LEADING, new Vote(2, 0x100000003L, 4, 1), 0, ""))));
+                new PeerMessage.Election(
+                        new Notification(PeerState.LEADING, new Vote(2, 0x100000003L, 4, 1), 0, "")))));
     }
 
     @Test
@@ -168,7 +169,7 @@ class ElectionConnectionsTest extends PeerSuite {
                 down(3, PeerConnectionType.ELECTION),
                 up(3, PeerConnectionType.ELECTION))));
         second.getOutputStream().write(frame(vote(3)));
-        one.awaitTold(new ServerInput.FromPeer(3, vote(3)));
+        one.awaitTold(event(listener -> listener.received(3, vote(3))));
     }
 
     /** A proxy can report the end of the old connection after the beginning of the new one. */
@@ -177,14 +178,14 @@ class ElectionConnectionsTest extends PeerSuite {
         TestPeer one = member(1);
         replaceConnections(one, true);
         one.passMillis(ElectionConnectionManager.REPLACED_MILLIS);
-        assertThat(one.told).noneMatch(ServerInput.PeerDuplicated.class::isInstance);
+        assertThat(one.told).noneMatch(event -> event.is("duplicated"));
     }
 
     @Test
     void twoServersWithTheSameNumberAreReported() throws IOException {
         TestPeer one = member(1);
         replaceConnections(one, false);
-        one.awaitTold(told -> told.stream().anyMatch(ServerInput.PeerDuplicated.class::isInstance));
+        one.awaitTold(told -> told.stream().anyMatch(event -> event.is("duplicated")));
     }
 
     /** Opens four connections as member 3, one after the other. */
@@ -222,7 +223,7 @@ class ElectionConnectionsTest extends PeerSuite {
         Socket three = callElection(1);
         three.getOutputStream().write(hello(3));
         three.getOutputStream().write(frame(vote(3)));
-        one.awaitTold(new ServerInput.FromPeer(3, vote(3)));
+        one.awaitTold(event(listener -> listener.received(3, vote(3))));
         for (int round = 1; round <= 2; round++) {
             for (int count = 0; count < 3; count++) {
                 one.send(3, vote(1, round));
@@ -245,7 +246,7 @@ class ElectionConnectionsTest extends PeerSuite {
         three.getOutputStream().write(new byte[] {0, 0, 0, 3, 1, 2, 3});
         three.getOutputStream().write(frame(vote(3)));
 
-        one.awaitTold(new ServerInput.FromPeer(3, vote(3)));
+        one.awaitTold(event(listener -> listener.received(3, vote(3))));
     }
 
     @Test

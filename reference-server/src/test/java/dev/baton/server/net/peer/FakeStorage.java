@@ -5,7 +5,7 @@ import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.Storage;
 import dev.baton.server.storage.StorageException;
-import dev.baton.server.storage.StorageOp;
+import dev.baton.server.zab.StorageOp;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,10 +1,10 @@
 package dev.baton.server.net.peer;
 
+import static dev.baton.server.net.peer.PeerEvent.event;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.server.PortReservation;
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.PeerMessage;
@@ -127,8 +127,8 @@ abstract class PeerSuite {
         await("the votes").atMost(LIMIT).until(() -> {
             one.send(3, vote(1));
             three.send(1, vote(3));
-            return one.told.contains(new ServerInput.FromPeer(3, vote(3)))
-                    && three.told.contains(new ServerInput.FromPeer(1, vote(1)));
+            return one.told.contains(event(listener -> listener.received(3, vote(3))))
+                    && three.told.contains(event(listener -> listener.received(1, vote(1))));
         });
     }
 
@@ -149,11 +149,11 @@ abstract class PeerSuite {
                 false, 0, sid, PeerMessage.LearnerInfo.PROTOCOL_VERSION, 0, PeerFeatures.NONE);
     }
 
-    static ServerInput up(long peer, PeerConnectionType connectionType) {
-        return new ServerInput.PeerUp(peer, connectionType);
+    static PeerEvent up(long peer, PeerConnectionType connectionType) {
+        return event(listener -> listener.peerUp(peer, connectionType));
     }
 
-    static ServerInput down(long peer, PeerConnectionType connectionType) {
-        return new ServerInput.PeerDown(peer, connectionType);
+    static PeerEvent down(long peer, PeerConnectionType connectionType) {
+        return event(listener -> listener.peerDown(peer, connectionType));
     }
 }

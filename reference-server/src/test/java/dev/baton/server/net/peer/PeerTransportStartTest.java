@@ -1,10 +1,10 @@
 package dev.baton.server.net.peer;
 
+import static dev.baton.server.net.peer.PeerEvent.event;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.server.PortReservation;
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.PeerMessage;
@@ -47,7 +47,7 @@ class PeerTransportStartTest {
 
                 one.started();
 
-                one.awaitTold(new ServerInput.PeerUp(2, PeerConnectionType.QUORUM));
+                one.awaitTold(event(listener -> listener.peerUp(2, PeerConnectionType.QUORUM)));
                 one.awaitRefused(PeerRefusalReason.HANDSHAKE_TIMEOUT);
             }
         }

@@ -1,10 +1,10 @@
 package dev.baton.server.net.peer;
 
+import static dev.baton.server.net.peer.PeerEvent.event;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.baton.server.statemachine.PeerCommand;
-import dev.baton.server.statemachine.ServerInput;
+import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.TransitionReason;
@@ -32,9 +32,9 @@ class QuorumConnectionsTest extends PeerSuite {
         learner.order(new PeerCommand.Connect(3));
         learner.awaitTold(up(3, PeerConnectionType.QUORUM));
         learner.send(3, learner(1));
-        leader.awaitTold(new ServerInput.FromPeer(1, learner(1)));
+        leader.awaitTold(event(listener -> listener.received(1, learner(1))));
         assertThat(leader.told)
-                .containsExactly(up(1, PeerConnectionType.QUORUM), new ServerInput.FromPeer(1, learner(1)));
+                .containsExactly(up(1, PeerConnectionType.QUORUM), event(listener -> listener.received(1, learner(1))));
         return new Pair(leader, learner);
     }
 
@@ -50,14 +50,14 @@ class QuorumConnectionsTest extends PeerSuite {
                 new PeerCommand.Send(1, new PeerMessage.Commit(8)));
         pair.learner.send(3, new PeerMessage.Ack(8));
 
-        pair.learner.awaitTold(new ServerInput.FromPeer(3, new PeerMessage.Commit(8)));
+        pair.learner.awaitTold(event(listener -> listener.received(3, new PeerMessage.Commit(8))));
         assertThat(pair.learner.told)
                 .containsExactly(
                         up(3, PeerConnectionType.QUORUM),
-                        new ServerInput.FromPeer(3, ping),
-                        new ServerInput.FromPeer(3, proposal),
-                        new ServerInput.FromPeer(3, new PeerMessage.Commit(8)));
-        pair.leader.awaitTold(new ServerInput.FromPeer(1, new PeerMessage.Ack(8)));
+                        event(listener -> listener.received(3, ping)),
+                        event(listener -> listener.received(3, proposal)),
+                        event(listener -> listener.received(3, new PeerMessage.Commit(8))));
+        pair.leader.awaitTold(event(listener -> listener.received(1, new PeerMessage.Ack(8))));
     }
 
     @Test
@@ -68,7 +68,7 @@ class QuorumConnectionsTest extends PeerSuite {
                 new PeerCommand.Disconnect(1, TransitionReason.LEARNER_SILENT));
 
         pair.learner.awaitTold(down(3, PeerConnectionType.QUORUM));
-        assertThat(pair.learner.told).contains(new ServerInput.FromPeer(3, new PeerMessage.UpToDate()));
+        assertThat(pair.learner.told).contains(event(listener -> listener.received(3, new PeerMessage.UpToDate())));
         assertThat(pair.leader.told).doesNotContain(down(1, PeerConnectionType.QUORUM));
     }
 
@@ -116,7 +116,7 @@ class QuorumConnectionsTest extends PeerSuite {
                 .containsExactly(
                         down(1, PeerConnectionType.QUORUM),
                         up(1, PeerConnectionType.QUORUM),
-                        new ServerInput.FromPeer(1, learner(1)));
+                        event(listener -> listener.received(1, learner(1))));
     }
 
     @ParameterizedTest
@@ -158,13 +158,13 @@ class QuorumConnectionsTest extends PeerSuite {
         int count = 2_000;
         pair.leader.order(new PeerCommand.StreamLog(1, 10, 10 + count));
 
-        pair.leader.awaitTold(new ServerInput.LogStreamed(1, 10 + count, true));
-        pair.learner.awaitTold(new ServerInput.FromPeer(3, new PeerMessage.Commit(10 + count)));
-        List<ServerInput> expected = new ArrayList<>(List.of(up(3, PeerConnectionType.QUORUM)));
+        pair.leader.awaitTold(event(listener -> listener.logStreamed(1, 10 + count, true)));
+        pair.learner.awaitTold(event(listener -> listener.received(3, new PeerMessage.Commit(10 + count))));
+        List<PeerEvent> expected = new ArrayList<>(List.of(up(3, PeerConnectionType.QUORUM)));
         for (long zxid = 11; zxid <= 10 + count; zxid++) {
-            expected.add(
-                    new ServerInput.FromPeer(3, new PeerMessage.Proposal(new LogEntry(zxid, FakeStorage.entry(zxid)))));
-            expected.add(new ServerInput.FromPeer(3, new PeerMessage.Commit(zxid)));
+            LogEntry entry = new LogEntry(zxid, FakeStorage.entry(zxid));
+            expected.add(event(listener -> listener.received(3, new PeerMessage.Proposal(entry))));
+            expected.add(event(listener -> listener.received(3, new PeerMessage.Commit(entry.zxid()))));
         }
         assertThat(pair.learner.told.size()).isEqualTo(expected.size());
         assertThat(pair.learner.told.equals(expected)).isTrue();
@@ -176,14 +176,14 @@ class QuorumConnectionsTest extends PeerSuite {
         Pair pair = pair();
         pair.leader.storage.logBroken = true;
         pair.leader.order(new PeerCommand.StreamLog(1, 10, 20));
-        pair.leader.awaitTold(new ServerInput.LogStreamed(1, 10, false));
+        pair.leader.awaitTold(event(listener -> listener.logStreamed(1, 10, false)));
         pair.leader.storage.logBroken = false;
 
         Socket stuck = call(members.get(3L).quorumPort());
         stuck.getOutputStream().write(packet(learner(2)));
         pair.leader.awaitTold(up(2, PeerConnectionType.QUORUM));
         pair.leader.order(new PeerCommand.StreamLog(2, 0, 1_000_000));
-        pair.leader.awaitTold(new ServerInput.PeerCongestion(2, true));
+        pair.leader.awaitTold(event(listener -> listener.congested(2, true)));
         stuck.close();
         pair.leader.awaitTold(down(2, PeerConnectionType.QUORUM));
         await().atMost(LIMIT).until(() -> pair.leader.storage.openCursors.get() == 0);
@@ -197,19 +197,19 @@ class QuorumConnectionsTest extends PeerSuite {
         three.awaitTold(up(1, PeerConnectionType.QUORUM));
         PeerMessage proposal = new PeerMessage.Proposal(new LogEntry(8, new byte[1 << 19]));
         int sent = 0;
-        while (!three.told.contains(new ServerInput.PeerCongestion(1, true)) && sent < 1_000) {
+        while (!three.told.contains(event(listener -> listener.congested(1, true))) && sent < 1_000) {
             three.send(1, proposal);
             three.run(() -> {});
             sent++;
         }
-        three.awaitTold(new ServerInput.PeerCongestion(1, true));
+        three.awaitTold(event(listener -> listener.congested(1, true)));
 
         InputStream in = one.getInputStream();
         byte[] expected = packet(proposal);
         for (int i = 0; i < sent; i++) {
             assertThat(in.readNBytes(expected.length).length).isEqualTo(expected.length);
         }
-        three.awaitTold(new ServerInput.PeerCongestion(1, false));
+        three.awaitTold(event(listener -> listener.congested(1, false)));
     }
 
     // Snapshots
@@ -227,9 +227,10 @@ class QuorumConnectionsTest extends PeerSuite {
         commands.add(new PeerCommand.Send(1, new PeerMessage.NewLeader(6, "text")));
         pair.leader.order(commands.toArray(PeerCommand[]::new));
 
-        pair.learner.awaitTold(new ServerInput.SnapshotReceived(3, 5));
-        pair.learner.awaitTold(new ServerInput.FromPeer(3, new PeerMessage.NewLeader(6, "text")));
-        assertThat(pair.learner.told.get(1)).isEqualTo(new ServerInput.FromPeer(3, new PeerMessage.Snap(5)));
+        pair.learner.awaitTold(event(listener -> listener.snapshotReceived(3, 5)));
+        pair.learner.awaitTold(event(listener -> listener.received(3, new PeerMessage.NewLeader(6, "text"))));
+        assertThat(pair.learner.told.get(1))
+                .isEqualTo(event(listener -> listener.received(3, new PeerMessage.Snap(5))));
         FakeStorage.Transfer transfer = pair.learner.storage.transfers.get(0);
         assertThat(transfer.bytes.toByteArray()).isEqualTo(body);
         assertThat(transfer.finished).isTrue();
@@ -248,15 +249,13 @@ class QuorumConnectionsTest extends PeerSuite {
                 size = size % 13 + 1;
                 learner.getOutputStream().write(stream, at, Math.min(size, stream.length - at));
             }
-            one.awaitTold(told -> told.stream()
-                    .anyMatch(t ->
-                            t instanceof ServerInput.FromPeer from && from.message() instanceof PeerMessage.UpToDate));
+            one.awaitTold(told -> told.stream().anyMatch(t -> t.detail() instanceof PeerMessage.UpToDate));
         }
         one.awaitTold(down(3, PeerConnectionType.QUORUM));
         assertThat(one.storage.transfers.get(0).bytes.toByteArray()).isEqualTo(CapturedSnap.body());
         List<PeerMessage.Kind> kinds = one.told.stream()
-                .filter(ServerInput.FromPeer.class::isInstance)
-                .map(t -> ((ServerInput.FromPeer) t).message().kind())
+                .filter(t -> t.is("received"))
+                .map(t -> ((PeerMessage) t.detail()).kind())
                 .limit(4)
                 .toList();
         assertThat(kinds)

@@ -1,5 +1,6 @@
 package dev.baton.server.net.peer;
 
+import static dev.baton.server.net.peer.PeerEvent.event;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,8 +11,7 @@ import dev.baton.server.net.tls.StoreFile;
 import dev.baton.server.net.tls.TlsMaterial;
 import dev.baton.server.net.tls.TlsSettings;
 import dev.baton.server.net.tls.TlsSettings.Revocation;
-import dev.baton.server.statemachine.PeerCommand;
-import dev.baton.server.statemachine.ServerInput;
+import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.log.LogEntry;
@@ -74,10 +74,10 @@ class SecureConnectionsTest extends PeerSuite {
         one.order(new PeerCommand.Connect(3));
         one.awaitTold(up(3, PeerConnectionType.QUORUM));
         one.send(3, learner(1));
-        three.awaitTold(new ServerInput.FromPeer(1, learner(1)));
+        three.awaitTold(event(listener -> listener.received(1, learner(1))));
         PeerMessage proposal = new PeerMessage.Proposal(new LogEntry(8, new byte[300_000]));
         three.send(1, proposal);
-        one.awaitTold(new ServerInput.FromPeer(3, proposal));
+        one.awaitTold(event(listener -> listener.received(3, proposal)));
     }
 
     @Test
@@ -122,7 +122,7 @@ class SecureConnectionsTest extends PeerSuite {
     }
 
     private static void assertNoConnection(TestPeer member) {
-        assertThat(member.told).noneMatch(input -> input instanceof ServerInput.PeerUp);
+        assertThat(member.told).noneMatch(input -> input.is("peerUp"));
     }
 
     @ParameterizedTest
@@ -133,8 +133,8 @@ class SecureConnectionsTest extends PeerSuite {
             TestPeer other = member(stranger, withTls("stranger.pem")).started();
             await().atMost(LIMIT).until(() -> member.transport.refusedCount(PeerRefusalReason.TLS_HANDSHAKE) >= 3);
             other.awaitTold(told -> told.stream()
-                    .anyMatch(input -> input instanceof ServerInput.PeerUnreachable unreachable
-                            && unreachable.reason().startsWith("TLS: ")));
+                    .anyMatch(input ->
+                            input.is("unreachable") && input.detail().toString().startsWith("TLS: ")));
             assertNoConnection(member);
             // Tests without TLS log other reasons at the same time.
             assertThat(log.messages())
@@ -169,8 +169,8 @@ class SecureConnectionsTest extends PeerSuite {
         member(3, new PeerSecurity(tls("other.pem", true, false, false), null)).started();
         one.awaitRefused(PeerRefusalReason.WRONG_CERTIFICATE);
         one.awaitTold(told -> told.stream()
-                .anyMatch(input -> input instanceof ServerInput.PeerUnreachable unreachable
-                        && unreachable.reason().contains("127.0.0.1")));
+                .anyMatch(input ->
+                        input.is("unreachable") && input.detail().toString().contains("127.0.0.1")));
         assertNoConnection(one);
     }
 
@@ -194,7 +194,7 @@ class SecureConnectionsTest extends PeerSuite {
         TestPeer other =
                 member(stranger, new PeerSecurity(null, sasl("guessed", true))).started();
         member.awaitRefused(PeerRefusalReason.LOGIN_FAILED);
-        other.awaitTold(told -> told.contains(new ServerInput.PeerUnreachable(4 - stranger, "login refused")));
+        other.awaitTold(told -> told.contains(event(listener -> listener.unreachable(4 - stranger, "login refused"))));
         assertNoConnection(member);
         assertNoConnection(other);
     }

@@ -1,11 +1,11 @@
 package dev.baton.server.net.peer;
 
+import static dev.baton.server.net.peer.PeerEvent.event;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.ServerEventLoop;
-import dev.baton.server.statemachine.PeerCommand;
-import dev.baton.server.statemachine.ServerInput;
+import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerMessage;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,11 +22,12 @@ final class TestPeer implements AutoCloseable {
 
     final ServerEventLoop eventLoop = ServerEventLoop.create(cause -> {});
     final FakeStorage storage = new FakeStorage();
-    final List<ServerInput> told = new CopyOnWriteArrayList<>();
+    final List<PeerEvent> told = new CopyOnWriteArrayList<>();
     final PeerTransport transport;
 
     TestPeer(PeerSettings settings) throws IOException {
-        transport = new PeerTransport(eventLoop, settings, storage, () -> 0, told::add, change -> {});
+        transport =
+                new PeerTransport(eventLoop, settings, storage, () -> 0, call -> told.add(event(call)), change -> {});
         storage.onReceived(
                 (receiver, ok) -> eventLoop.executor().execute(() -> transport.snapshotReceived(receiver, ok)));
         PeerSettings.Address own = settings.members().get(settings.self());
@@ -79,11 +80,11 @@ final class TestPeer implements AutoCloseable {
         }
     }
 
-    void awaitTold(ServerInput input) {
+    void awaitTold(PeerEvent input) {
         await("told " + input + ", but " + told).atMost(LIMIT).until(() -> told.contains(input));
     }
 
-    void awaitTold(Predicate<List<ServerInput>> condition) {
+    void awaitTold(Predicate<List<PeerEvent>> condition) {
         await().atMost(LIMIT).until(() -> condition.test(told));
     }
 

@@ -48,6 +48,9 @@ public final class ReplicaLog {
     private long committed;
     private long applied;
 
+    /** The zxid up to which the tree may receive entries that are not committed. */
+    private long released = Zxid.NONE;
+
     /**
      * The token of the last truncation or snapshot that the storage is still working on, else 0. The storage may
      * replace the tree at its end.
@@ -134,22 +137,19 @@ public final class ReplicaLog {
     }
 
     /**
-     * Takes the next committed entry for the tree. The entry then counts as applied. Returns null if there is none.
-     * While the storage truncates the log or installs a snapshot, the entry must also be durable.
+     * Lets the tree receive all durable entries, committed or not, as a restart would. If a later leader truncates
+     * them, the storage rebuilds the tree.
      */
-    public @Nullable LogEntry takeApplicable() {
-        return takeUpTo(rebuildToken == 0 ? committed : Math.min(committed, persisted));
+    public void releaseUncommitted() {
+        released = persisted;
     }
 
     /**
-     * Takes the next durable entry for the tree, committed or not. The entry then counts as applied. Returns null if
-     * there is none.
+     * Takes the next committed or released entry for the tree. The entry then counts as applied. Returns null if there
+     * is none. While the storage truncates the log or installs a snapshot, the entry must also be durable.
      */
-    public @Nullable LogEntry takePersisted() {
-        return takeUpTo(persisted);
-    }
-
-    private @Nullable LogEntry takeUpTo(long limit) {
+    public @Nullable LogEntry takeApplicable() {
+        long limit = Math.max(released, rebuildToken == 0 ? committed : Math.min(committed, persisted));
         if (applied >= limit) {
             return null;
         }
@@ -189,6 +189,7 @@ public final class ReplicaLog {
         window.truncate(zxid);
         windowFloor = Math.min(windowFloor, zxid);
         rebuildToken = token;
+        released = Zxid.NONE;
         while (!pending.isEmpty() && pending.getLast().zxid() > zxid) {
             backlogBytes -= pending.removeLast().bytes();
         }
@@ -216,6 +217,7 @@ public final class ReplicaLog {
         window.clear();
         windowFloor = zxid;
         rebuildToken = token;
+        released = Zxid.NONE;
         pending.clear();
         backlogBytes = 0;
         addPending(token, zxid, 0);

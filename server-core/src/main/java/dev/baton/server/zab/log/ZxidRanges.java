@@ -11,14 +11,14 @@ import java.util.List;
  * Others must {@link #copy()} it.
  */
 public final class ZxidRanges {
-    /** The transactions of one epoch, both ends included. */
-    public record Range(long epoch, long firstCounter, long lastCounter) {
-        public long first() {
-            return Zxid.of(epoch, firstCounter);
-        }
+    /** The zxids of one epoch, both ends included. */
+    private static final class Range {
+        private long first;
+        private long last;
 
-        public long last() {
-            return Zxid.of(epoch, lastCounter);
+        Range(long first, long last) {
+            this.first = first;
+            this.last = last;
         }
     }
 
@@ -39,7 +39,9 @@ public final class ZxidRanges {
 
     /** Returns an independent copy. */
     public ZxidRanges copy() {
-        return new ZxidRanges(floor, new ArrayList<>(ranges));
+        ZxidRanges copy = startingAt(floor);
+        ranges.forEach(range -> copy.ranges.add(new Range(range.first, range.last)));
+        return copy;
     }
 
     /** Returns the zxid above which every transaction is known. The state contains the transactions up to it. */
@@ -49,12 +51,7 @@ public final class ZxidRanges {
 
     /** Returns the last transaction, or the floor if there is none above it. */
     public long last() {
-        return ranges.isEmpty() ? floor : ranges.get(ranges.size() - 1).last();
-    }
-
-    /** Returns the ranges above the floor, in order. */
-    public List<Range> ranges() {
-        return List.copyOf(ranges);
+        return ranges.isEmpty() ? floor : ranges.get(ranges.size() - 1).last;
     }
 
     /**
@@ -66,13 +63,10 @@ public final class ZxidRanges {
         InvariantViolationException.unless(
                 Zxid.follows(zxid, last()),
                 () -> "transaction " + Zxid.format(zxid) + " cannot follow " + Zxid.format(last()));
-        int lastIndex = ranges.size() - 1;
-        long epoch = Zxid.epoch(zxid);
-        if (lastIndex >= 0 && ranges.get(lastIndex).epoch() == epoch) {
-            Range range = ranges.get(lastIndex);
-            ranges.set(lastIndex, new Range(epoch, range.firstCounter(), Zxid.counter(zxid)));
+        if (!ranges.isEmpty() && Zxid.epoch(last()) == Zxid.epoch(zxid)) {
+            ranges.get(ranges.size() - 1).last = zxid;
         } else {
-            ranges.add(new Range(epoch, Zxid.counter(zxid), Zxid.counter(zxid)));
+            ranges.add(new Range(zxid, zxid));
         }
     }
 
@@ -91,10 +85,10 @@ public final class ZxidRanges {
                 zxid >= floor, () -> Zxid.format(zxid) + " is below the floor " + Zxid.format(floor));
         long found = floor;
         for (Range range : ranges) {
-            if (range.first() > zxid) {
+            if (range.first > zxid) {
                 break;
             }
-            found = Math.min(zxid, range.last());
+            found = Math.min(zxid, range.last);
         }
         return found;
     }
@@ -103,8 +97,8 @@ public final class ZxidRanges {
     public long countBetween(long fromExclusive, long toInclusive) {
         long count = 0;
         for (Range range : ranges) {
-            long first = Math.max(range.first(), fromExclusive + 1);
-            long last = Math.min(range.last(), toInclusive);
+            long first = Math.max(range.first, fromExclusive + 1);
+            long last = Math.min(range.last, toInclusive);
             count += Math.max(0, last - first + 1);
         }
         return count;
@@ -118,12 +112,11 @@ public final class ZxidRanges {
     public void truncate(long zxid) {
         InvariantViolationException.unless(
                 contains(zxid), () -> "cannot cut at " + Zxid.format(zxid) + ", which is not in " + this);
-        while (!ranges.isEmpty() && ranges.get(ranges.size() - 1).first() > zxid) {
+        while (!ranges.isEmpty() && ranges.get(ranges.size() - 1).first > zxid) {
             ranges.remove(ranges.size() - 1);
         }
-        if (!ranges.isEmpty() && ranges.get(ranges.size() - 1).last() > zxid) {
-            Range cut = ranges.remove(ranges.size() - 1);
-            ranges.add(new Range(cut.epoch(), cut.firstCounter(), Zxid.counter(zxid)));
+        if (!ranges.isEmpty() && ranges.get(ranges.size() - 1).last > zxid) {
+            ranges.get(ranges.size() - 1).last = zxid;
         }
     }
 
@@ -133,12 +126,11 @@ public final class ZxidRanges {
             return;
         }
         long newFloor = floorOf(zxid);
-        while (!ranges.isEmpty() && ranges.get(0).last() <= newFloor) {
+        while (!ranges.isEmpty() && ranges.get(0).last <= newFloor) {
             ranges.remove(0);
         }
-        if (!ranges.isEmpty() && ranges.get(0).first() <= newFloor) {
-            Range cut = ranges.get(0);
-            ranges.set(0, new Range(cut.epoch(), Zxid.counter(newFloor) + 1, cut.lastCounter()));
+        if (!ranges.isEmpty() && ranges.get(0).first <= newFloor) {
+            ranges.get(0).first = newFloor + 1;
         }
         floor = newFloor;
     }
@@ -151,7 +143,7 @@ public final class ZxidRanges {
             text.append(", ").append(ranges.size() - shown).append(" more");
         }
         for (Range range : ranges.subList(ranges.size() - shown, ranges.size())) {
-            text.append(", ").append(Zxid.format(range.first())).append("..").append(Zxid.format(range.last()));
+            text.append(", ").append(Zxid.format(range.first)).append("..").append(Zxid.format(range.last));
         }
         return text.append(')').toString();
     }

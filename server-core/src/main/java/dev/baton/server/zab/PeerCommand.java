@@ -1,7 +1,4 @@
-package dev.baton.server.statemachine;
-
-import dev.baton.server.zab.PeerMessage;
-import dev.baton.server.zab.TransitionReason;
+package dev.baton.server.zab;
 
 /**
  * A command of the server for its connections to other members. The driver executes the commands for one connection in
@@ -37,7 +34,7 @@ public sealed interface PeerCommand {
     }
 
     /**
-     * Open a quorum connection to this member. {@link ServerInput.PeerUp} or {@link ServerInput.PeerDown} reports the
+     * Open a quorum connection to this member. {@code Server.peerUp} or {@code Server.peerDown} reports the
      * result.
      */
     record Connect(long peer) implements PeerCommand {
@@ -60,8 +57,8 @@ public sealed interface PeerCommand {
     }
 
     /**
-     * Read the log outside of the event loop ({@link dev.baton.server.storage.Storage#read}) and write each entry as
-     * PROPOSAL and COMMIT. Then report {@link ServerInput.LogStreamed}. The server sends no other commands for that
+     * Read the log outside of the event loop ({@code Storage.read}) and write each entry as
+     * PROPOSAL and COMMIT. Then report {@code Server.logStreamed}. The server sends no other commands for that
      * connection meanwhile.
      */
     record StreamLog(long peer, long afterZxid, long upToZxid) implements PeerCommand {

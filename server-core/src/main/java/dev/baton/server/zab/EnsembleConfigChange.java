@@ -1,4 +1,4 @@
-package dev.baton.server.statemachine;
+package dev.baton.server.zab;
 
 import dev.baton.server.quorum.Membership;
 import org.jspecify.annotations.Nullable;

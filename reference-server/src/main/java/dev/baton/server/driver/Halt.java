@@ -1,4 +1,4 @@
-package dev.baton.server.statemachine;
+package dev.baton.server.driver;
 
 import org.jspecify.annotations.Nullable;
 

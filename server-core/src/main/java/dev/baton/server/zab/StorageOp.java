@@ -1,10 +1,10 @@
-package dev.baton.server.storage;
+package dev.baton.server.zab;
 
 import dev.baton.server.zab.identity.EnsembleRecord;
 
 /**
  * An operation of the log thread, which the event loop submits. Operations that change the result of a recovery have a
- * token. The tokens of one server ascend. {@link StorageListener#persisted(long)} reports the highest completed one.
+ * token. The tokens of one server ascend. {@code StorageListener.persisted} reports the highest completed one.
  */
 public sealed interface StorageOp {
     /** One constant for each type of operation. */
@@ -28,7 +28,7 @@ public sealed interface StorageOp {
     /** Returns the type of this operation. */
     Kind kind();
 
-    /** Returns the token that {@link StorageListener#persisted(long)} will report, or {@link #NO_TOKEN}. */
+    /** Returns the token that {@code StorageListener.persisted} will report, or {@link #NO_TOKEN}. */
     default long token() {
         return NO_TOKEN;
     }
@@ -36,7 +36,7 @@ public sealed interface StorageOp {
     /**
      * Makes an entry durable.
      *
-     * @param entry the encoded {@link dev.baton.server.txn.TxnEntry}, which must not change any more
+     * @param entry the encoded {@code TxnEntry}, which must not change any more
      */
     record Append(long token, long zxid, byte[] entry) implements StorageOp {
         @Override
@@ -83,7 +83,7 @@ public sealed interface StorageOp {
      * @param zxid in the log, or the zxid of a snapshot after which the log begins
      * @param rebuildTree whether the server's tree contains later transactions. The storage then loads the newest
      *     snapshot that is not after {@code zxid}, and replays the log up to {@code zxid}. It passes the tree to
-     *     {@link StorageListener#treeRebuilt} before it reports the token. If it cannot, the storage has failed
+     *     {@code StorageListener.treeRebuilt} before it reports the token. If it cannot, the storage has failed
      */
     record Truncate(long token, long zxid, boolean rebuildTree) implements StorageOp {
         @Override
@@ -94,7 +94,7 @@ public sealed interface StorageOp {
 
     /**
      * Makes a received snapshot the state of this member. It is the last one with this zxid (see
-     * {@link Storage#receiveSnapshot}). The storage passes its tree to {@link StorageListener#treeRebuilt} before it
+     * {@code Storage.receiveSnapshot}). The storage passes its tree to {@code StorageListener.treeRebuilt} before it
      * reports the token.
      *
      * <p>After a crash, recovery finds either the old state or the new one, never a mixture (ZOOKEEPER-2872). It must
@@ -127,7 +127,7 @@ public sealed interface StorageOp {
     }
 
     /**
-     * Deletes files that recovery no longer needs. {@link StorageListener#purged} follows if log files were deleted.
+     * Deletes files that recovery no longer needs. {@code StorageListener.purged} follows if log files were deleted.
      *
      * @param snapshotsKept snapshots to keep, with the log after the oldest of them; at least 3
      */
@@ -149,7 +149,7 @@ public sealed interface StorageOp {
 
     /**
      * Begins a snapshot of this server's tree. {@link SnapshotBytes} and then {@link SnapshotCommit} or
-     * {@link SnapshotAbort} follow. {@link StorageListener#snapshotDone} reports the result once, and only then may the
+     * {@link SnapshotAbort} follow. {@code StorageListener.snapshotDone} reports the result once, and only then may the
      * next snapshot begin. A failure changes nothing else, since the log still has all transactions.
      */
     record SnapshotBegin(long zxid) implements StorageOp {
@@ -180,7 +180,7 @@ public sealed interface StorageOp {
         }
     }
 
-    /** Discards the snapshot. */
+    /** Discards the snapshot. This operation also follows a {@link Truncate} or {@link InstallSnapshot} that outdates it. */
     record SnapshotAbort() implements StorageOp {
         @Override
         public Kind kind() {

@@ -1,0 +1,54 @@
+package dev.baton.server.statemachine;
+
+import dev.baton.server.zab.PeerCommand;
+import dev.baton.server.zab.PeerConnectionType;
+import dev.baton.server.zab.PeerMessage;
+
+/** The events of the connections to other members. The network reports those of one connection in their order. */
+public interface PeerListener {
+    /**
+     * Handles a new connection. The network reports a learner's quorum connection right before the first message, which
+     * names the learner. There is at most one connection of each type to a peer. If a new one replaces it,
+     * {@link #peerDown} comes first.
+     */
+    void peerUp(long peer, PeerConnectionType type);
+
+    /**
+     * Handles the end of a connection, or a failed {@link PeerCommand.Connect}. No further events of this connection
+     * follow. The network does not report a connection that {@link PeerCommand.Disconnect} closed.
+     */
+    void peerDown(long peer, PeerConnectionType type);
+
+    /** Records why an attempt to connect to another member has failed, in a few words for the operator. */
+    void unreachable(long peer, String reason);
+
+    /** Reports that two servers seem to have one number, because they replace each other's election connections. */
+    void duplicated(long peer, String lastAddress);
+
+    /** Handles a message. Votes arrive on the election connection, all other messages on the quorum connection. */
+    void received(long peer, PeerMessage message);
+
+    /** Records whether many bytes wait for a quorum connection. While they do, the server streams nothing more to it. */
+    void congested(long peer, boolean congested);
+
+    /**
+     * Continues after the network has written the entries of a {@link PeerCommand.StreamLog}.
+     *
+     * @param zxid the last entry that was sent
+     * @param ok false if the log lacks some entries; the server then closes the connection
+     */
+    void logStreamed(long peer, long zxid, boolean ok);
+
+    /**
+     * Records that a part of the leader's snapshot has arrived.
+     *
+     * @param complete whether it was the last part; {@link #snapshotReceived} follows when the storage has checked it
+     */
+    void snapshotProgress(long peer, boolean complete);
+
+    /**
+     * Installs a complete and valid snapshot from the leader. If the snapshot is invalid, or the storage cannot take it,
+     * the network closes the connection and reports {@link #peerDown} instead.
+     */
+    void snapshotReceived(long peer, long zxid);
+}

@@ -1,0 +1,109 @@
+package dev.baton.server.statemachine;
+
+import dev.baton.server.prepare.EnsembleView;
+import dev.baton.server.quorum.Membership;
+import dev.baton.server.quorum.QuorumVerifier;
+import dev.baton.server.session.ClosedSessions;
+import dev.baton.server.session.SessionTracker;
+import dev.baton.server.storage.RecoveredState;
+import dev.baton.server.tree.DataTree;
+import dev.baton.server.zab.PersistentZabState;
+import dev.baton.server.zab.RoleChange;
+import dev.baton.server.zab.ZabConfig;
+import dev.baton.server.zab.ZabMachine;
+import dev.baton.server.zab.log.ZxidRanges;
+
+/** The state that all parts of a server share. Only {@link Server} changes the time, the role and the mode. */
+final class ServerContext implements EnsembleView {
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    final ServerConfig config;
+    final ServerLimits limits;
+    final ZabConfig zabConfig;
+    final ZabMachine zab;
+    final DataTree tree;
+    final SessionTracker<ClientConnection> sessions;
+    final ClosedSessions closedSessions = new ClosedSessions(ClosedSessions.COUNT_MAX);
+    final ServerOutbox out = new ServerOutbox();
+    final ClientConnections connections = new ClientConnections(out);
+    final ServerCounters counters = new ServerCounters();
+    final MemberCounters memberCounters = new MemberCounters();
+
+    /** The time of this turn on a monotonic clock. */
+    long nowNanos;
+
+    /** The time of this turn in milliseconds since 1970. It may go back. */
+    long wallMillis;
+
+    long startNanos;
+
+    /** The last role that the server has taken from the core. Within an event, the core can be ahead. */
+    RoleChange role = RoleChange.START;
+
+    /** How this server serves clients. */
+    ServerView.Mode mode = ServerView.Mode.NOT_SERVING;
+
+    /** The time until which new connections wait for the next leader after a move, or {@link Long#MAX_VALUE}. */
+    long movingUntilNanos = Long.MAX_VALUE;
+
+    ServerContext(ServerConfig config, RecoveredState state) {
+        this.config = config;
+        limits = config.limits();
+        tree = state.tree();
+        sessions = new SessionTracker<>(config.sessions().tickMillis());
+        ZabConfig ensemble = config.ensemble();
+        if (ensemble == null) {
+            // A standalone server neither uses nor changes the epochs and the identity in its directory.
+            zabConfig = ZabConfig.standalone(config.serverId());
+            zab = new ZabMachine(zabConfig, new PersistentZabState(0, 0, ZxidRanges.startingAt(state.lastZxid())), out);
+        } else {
+            zabConfig = MembershipSettings.of(
+                    ensemble.withNewEnsembleId(config.seed()), config.features().reconfig(), state);
+            zab = new ZabMachine(zabConfig, state.zab(), out);
+        }
+    }
+
+    long uptimeMillis() {
+        return (nowNanos - startNanos) / NANOS_PER_MILLI;
+    }
+
+    /** Returns whether this server serves reads and writes. */
+    boolean isServing() {
+        return mode != ServerView.Mode.NOT_SERVING && mode != ServerView.Mode.READ_ONLY;
+    }
+
+    /** Returns whether this server does not serve clients now, but will do so in a moment under the next leader. */
+    boolean isMoving() {
+        return movingUntilNanos != Long.MAX_VALUE;
+    }
+
+    /** Returns whether there is no leader, but this server still serves reads to clients that accept read-only mode. */
+    boolean isReadOnly() {
+        return mode == ServerView.Mode.READ_ONLY;
+    }
+
+    /** Returns whether this server prepares writes. If not, it forwards them to the leader. */
+    boolean isLeading() {
+        return mode == ServerView.Mode.LEADER || mode == ServerView.Mode.STANDALONE;
+    }
+
+    /** Returns whether this server may propose a transaction now. */
+    boolean takesProposals() {
+        return isLeading() && zab.isServingLeader();
+    }
+
+    @Override
+    public Membership configuration() {
+        return zab.membership();
+    }
+
+    @Override
+    public boolean isReconfiguring() {
+        return zab.isReconfiguring();
+    }
+
+    @Override
+    public boolean isQuorumSynced(QuorumVerifier next) {
+        return zab.isQuorumSynced(next);
+    }
+}

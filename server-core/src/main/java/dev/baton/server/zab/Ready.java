@@ -1,0 +1,112 @@
+package dev.baton.server.zab;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The work that a turn leaves for the disk and for the connections to other members. The driver does it in the order of
+ * the three lists, and then calls {@link #clear()}.
+ *
+ * <p>A message that promises something names a storage operation. It joins the commands when that operation is durable.
+ * Other messages overtake it meanwhile. This is harmless: if the order of two messages to one peer matters, the core
+ * never lets only the first one wait.
+ */
+public abstract class Ready {
+    /** A message that waits until everything up to a token is durable. */
+    private record Held(long token, PeerCommand.Send send) {}
+
+    private final List<StorageOp> storageOps = new ArrayList<>();
+    private final List<EnsembleConfigChange> ensembleChanges = new ArrayList<>();
+    private final List<PeerCommand> peerCommands = new ArrayList<>();
+    private final ArrayDeque<Held> held = new ArrayDeque<>();
+    private long durableToken;
+
+    /** Returns the storage operations, in the order in which the driver must submit them. */
+    public List<StorageOp> storageOps() {
+        return Collections.unmodifiableList(storageOps);
+    }
+
+    /**
+     * Returns the changes of the ensemble's configuration, in order. The driver applies them before
+     * {@link #peerCommands()}, since commands may name members that only the new configuration has.
+     */
+    public List<EnsembleConfigChange> ensembleChanges() {
+        return Collections.unmodifiableList(ensembleChanges);
+    }
+
+    /** Returns the commands for connections to other members, in order. */
+    public List<PeerCommand> peerCommands() {
+        return Collections.unmodifiableList(peerCommands);
+    }
+
+    /** Returns whether the driver has nothing to do. */
+    public boolean isEmpty() {
+        return storageOps.isEmpty() && ensembleChanges.isEmpty() && peerCommands.isEmpty();
+    }
+
+    /** Removes the work that the driver has done. Messages that wait for the disk stay. */
+    public void clear() {
+        storageOps.clear();
+        ensembleChanges.clear();
+        peerCommands.clear();
+    }
+
+    /** Adds an operation for the storage. */
+    public void add(StorageOp op) {
+        storageOps.add(op);
+    }
+
+    /** Adds a command for a connection to another member. */
+    public void add(PeerCommand command) {
+        peerCommands.add(command);
+    }
+
+    void add(EnsembleConfigChange change) {
+        ensembleChanges.add(change);
+    }
+
+    /** Adds a message as soon as everything up to {@code token} is durable. */
+    void addAfter(long token, PeerCommand.Send send) {
+        if (token <= durableToken) {
+            peerCommands.add(send);
+        } else {
+            held.add(new Held(token, send));
+        }
+    }
+
+    /** Releases the messages that waited for {@code token}, in their order. */
+    void persisted(long token) {
+        durableToken = Math.max(durableToken, token);
+        for (Iterator<Held> each = held.iterator(); each.hasNext(); ) {
+            Held message = each.next();
+            if (message.token() <= durableToken) {
+                each.remove();
+                peerCommands.add(message.send());
+            }
+        }
+    }
+
+    /** Drops the messages that wait for a closed quorum connection, so that none of them reaches the next one. */
+    void forget(long peer) {
+        held.removeIf(message -> message.send().peer() == peer);
+    }
+
+    // ---- reports for the operator; nothing depends on them ----
+
+    /** Reports a new role or phase of this member. */
+    protected abstract void reportRole(RoleChange change);
+
+    /** Reports something unusual in the protocol between members. */
+    protected abstract void reportProblem(Severity severity, String text);
+
+    /**
+     * Reports that this leader has moved the leadership to another member, or could not.
+     *
+     * @param problem why the member has not taken over; null if it has
+     */
+    protected abstract void reportLeaderMove(long to, @Nullable String problem);
+}

@@ -1,0 +1,10 @@
+package dev.baton.server.zab;
+
+/** How much an event in the protocol between members matters to an operator. */
+public enum Severity {
+    INFO,
+    /** Something is unusual, but the operator may intend it. */
+    WARN,
+    /** The operator must act. */
+    ERROR
+}
