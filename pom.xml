@@ -54,6 +54,8 @@
   <properties>
     <!-- A release sets this to its commit: -Dbaton.commit=$(git rev-parse HEAD) -->
     <baton.commit>unknown</baton.commit>
+    <!-- A module that is not published sets this to true. -->
+    <maven.deploy.skip>false</maven.deploy.skip>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
@@ -583,6 +585,19 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
           <version>3.4.0</version>
+          <!-- "mvn install" installs the sources of each published module, so that an IDE shows their Javadoc. -->
+          <executions>
+            <execution>
+              <id>sources</id>
+              <goals>
+                <goal>jar-no-fork</goal>
+              </goals>
+              <phase>verify</phase>
+              <configuration>
+                <skipSource>${maven.deploy.skip}</skipSource>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -600,6 +615,10 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
       </plugin>
     </plugins>
   </build>
