@@ -28,7 +28,7 @@ public final class Writes {
     @Command(
             name = "create",
             description = "Creates a znode.",
-            footer = {"", "Example:", "  baton create -s /jobs/job- data"})
+            footer = {"", "Example:", "  baton create -p -s /jobs/job- data"})
     public static final class Create extends ZnodeCommand {
         @Option(names = "-s", description = "Append a growing number to the name.")
         private boolean sequential;
@@ -38,6 +38,9 @@ public final class Writes {
 
         @Option(names = "-c", description = "Container: delete the znode after its last child.")
         private boolean container;
+
+        @Option(names = "-p", description = "Create missing parents, as containers.")
+        private boolean parents;
 
         @Option(names = "-t", paramLabel = "MILLIS", description = "Time to live without a change or a child.")
         private @Nullable Long ttl;
@@ -58,6 +61,9 @@ public final class Writes {
         @Override
         void run(BatonClient client) throws InterruptedException {
             CreateOptions options = CreateOptions.of(mode());
+            if (parents) {
+                options = options.withParents();
+            }
             if (ttl != null) {
                 options = options.withTtl(Duration.ofMillis(ttl));
             }

@@ -55,6 +55,20 @@ class ShellOutputIT {
         assertThat(output).containsOnlyOnce("NodeDataChanged");
     }
 
+    @Test
+    void createMakesMissingParentsOnlyWithItsOption() {
+        String server = SharedServers.of(ServerKind.BATON).connectString();
+        Terminal terminal = new Terminal(Map.of("CONNECT", server));
+        terminal.run("create", root + "/a/b", "first");
+        assertThat(terminal.exitCode()).isEqualTo(ExitCode.NO_ZNODE);
+
+        assertThat(terminal.run("create", "-p", root + "/a/b", "first")).contains("Created " + root + "/a/b");
+        assertThat(terminal.run("create", "-p", root + "/a/c", "second")).contains("Created " + root + "/a/c");
+        assertThat(terminal.run("create", "-p", root + "/a/b", "again")).contains("Node already exists");
+        assertThat(terminal.run("get", root + "/a/b")).contains("first");
+        terminal.run("deleteall", root);
+    }
+
     /** A client refuses replies of more than 1 MiB by default. An operator must be able to remove such a znode. */
     @Test
     void aZnodeWithAVeryLongListOfChildrenCanBeListedAndDeleted() throws InterruptedException {
