@@ -123,7 +123,7 @@ class ReadmeIT {
 
     /** Returns all dependencies that the page about tests names. */
     private static String testDependencies() throws IOException {
-        return String.join("\n", blocks(Files.readString(TESTS_PAGE), "xml"));
+        return block(Files.readString(TESTS_PAGE), "xml", "<dependency>");
     }
 
     /** Returns the dependencies of the README, without the end of the list. */
@@ -132,13 +132,13 @@ class ReadmeIT {
         return dependencies.substring(0, dependencies.lastIndexOf("</dependencies>"));
     }
 
-    /** Returns the tutorial's build file with other dependencies. Examples with containers do not run. */
+    /** Returns the tutorial's build file with other dependencies and the page's test plugin, without container tests. */
     private static String buildFile(String dependencies) throws IOException {
         String file = block(Files.readString(ROOT.resolve("docs/tutorials/first-lock.md")), "xml", "<project");
+        String excludes = "<configuration><excludes><exclude>*InContainersTest</exclude></excludes></configuration>";
+        String build = block(Files.readString(TESTS_PAGE), "xml", "<build>");
         return file.substring(0, file.indexOf("<dependencyManagement>")) + dependencies + "</dependencies>"
-                + "<build><plugins><plugin><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>"
-                + "<configuration><excludes><exclude>*InContainersTest</exclude></excludes></configuration>"
-                + "</plugin></plugins></build></project>";
+                + build.replace("</plugin>", excludes + "</plugin>") + "</project>";
     }
 
     /** Returns the imports that an IDE adds to a snippet. */
