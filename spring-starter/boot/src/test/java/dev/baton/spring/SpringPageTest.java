@@ -136,7 +136,8 @@ class SpringPageTest {
                 .substring("// tag::page[]\n".length())
                 .stripTrailing()
                 .stripIndent();
-        assertThat(Files.readString(GUIDE)).contains("```java\n" + tagged + "\n```");
+        String withoutImports = Files.readString(GUIDE).replaceAll("(?m)^import .*\n\n?", "");
+        assertThat(withoutImports).contains("```java\n" + tagged + "\n```");
     }
 
     /** The example is a whole file, without its package and its comment. */

@@ -81,7 +81,8 @@ final class Shop implements AutoCloseable {
         }
     }
 
-    private static void build(Path folder, Path copy) throws IOException, InterruptedException {
+    /** Builds the project in {@code copy} with its tests, and writes Maven's output to {@code build.log}. */
+    static void build(Path folder, Path copy) throws IOException, InterruptedException {
         try (LocalRepository repository = LocalRepository.create(folder.resolve("repository"), CHECKOUT)) {
             Path output = folder.resolve("build.log");
             ProcessBuilder maven = new ProcessBuilder(

@@ -34,7 +34,6 @@ class Stock {
                 .list();
     }
 
-    // tag::tutorial[]
     @ClusterLock(name = "stock", key = "#item") // one caller at a time for each item, on all instances
     @Transactional
     void take(String item, int quantity) throws InterruptedException {
@@ -49,7 +48,6 @@ class Stock {
             throw new RefusedException("another instance has changed " + item + " under a newer lock");
         }
     }
-    // end::tutorial[]
 
     private int quantityOf(String item) {
         return database.sql("select quantity from stock where item = ?")

@@ -38,7 +38,6 @@ class StockTest {
         assertThat(quantityOf("tea")).isEqualTo(900);
     }
 
-    // tag::tutorial[]
     @Test
     void theDatabaseRefusesAStaleWriter() {
         // Another instance has changed the coffee under a newer lock.
@@ -48,7 +47,6 @@ class StockTest {
         assertThatThrownBy(() -> stock.take("coffee", 1)).hasMessageContaining("newer lock");
         assertThat(quantityOf("coffee")).isEqualTo(1000);
     }
-    // end::tutorial[]
 
     private int quantityOf(String item) {
         return stock.items().stream()

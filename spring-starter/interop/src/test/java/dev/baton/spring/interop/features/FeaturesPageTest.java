@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 /** The page shows the code of this package and counts its lines. No feature needs more lines with Baton. */
 class FeaturesPageTest {
     private static final Path SOURCES = Path.of("src/test/java/dev/baton/spring/interop/features");
-    private static final Path PAGES = Path.of("..", "..", "docs", "how-to");
+    private static final Path PAGE = Path.of("..", "..", "docs", "reference", "spring-boot.md");
+    private static final Path GUIDE = Path.of("..", "..", "docs", "how-to", "use-spring-boot.md");
     private static final Pattern REGION = Pattern.compile("(?s)// tag::(\\w+)\\[]\n(.*?)\n *// end::\\1\\[]");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
@@ -26,8 +27,8 @@ class FeaturesPageTest {
         Map<String, String> shedLock = regions("WithShedLock.java");
         Map<String, String> baton = regions("WithBaton.java");
         assertThat(baton).hasSizeGreaterThanOrEqualTo(11).containsOnlyKeys(redisson.keySet());
-        String page = Files.readString(PAGES.resolve("spring.md"));
-        assertThat(page).contains(block(shedLock.remove("provider")));
+        String page = Files.readString(PAGE).replaceAll("(?m)^import .*\n\n?", "");
+        assertThat(Files.readString(GUIDE)).contains(block(shedLock.remove("provider")));
         assertThat(baton.keySet()).containsAll(shedLock.keySet());
 
         baton.forEach((name, code) -> {
@@ -45,12 +46,11 @@ class FeaturesPageTest {
         });
     }
 
-    /** Other pages explain what the table names. {@code SpringCloudZookeeperTest} starts applications with their files. */
+    /** The guide explains what the table names. {@code SpringCloudZookeeperTest} starts applications with its files. */
     @Test
     void noFeatureNeedsMorePropertiesThanWithSpringCloudZookeeper() throws IOException {
-        String page = Files.readString(PAGES.resolve("spring.md"));
-        String guides = Files.readString(PAGES.resolve("use-spring-cloud.md"))
-                + Files.readString(PAGES.resolve("use-spring-boot.md"));
+        String page = Files.readString(PAGE);
+        String guide = Files.readString(GUIDE);
         String head = "| feature | Spring Cloud Zookeeper | Baton |\n|---|---|---|\n";
         assertThat(page).contains(head);
         String table = page.substring(page.indexOf(head) + head.length());
@@ -59,7 +59,7 @@ class FeaturesPageTest {
             assertThat(cells).as(row).hasSize(3);
             assertThat(CODE.matcher(cells[1] + cells[2]).results().map(code -> code.group(1)))
                     .as(row)
-                    .allSatisfy(code -> assertThat(guides).contains(code));
+                    .allSatisfy(code -> assertThat(guide).contains(code));
             if (!cells[1].equals("impossible") && !cells[1].equals("your own code")) {
                 assertThat(CODE.matcher(cells[2]).results().count())
                         .as(row)

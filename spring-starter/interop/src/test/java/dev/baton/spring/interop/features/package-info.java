@@ -1,4 +1,4 @@
-/** The same features with Redisson, ShedLock and Baton. The page {@code docs/how-to/spring.md} shows them. */
+/** The same features with Redisson, ShedLock and Baton. {@code docs/reference/spring-boot.md} shows them. */
 @NullMarked
 package dev.baton.spring.interop.features;
 
