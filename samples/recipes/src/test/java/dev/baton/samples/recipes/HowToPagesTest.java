@@ -21,7 +21,7 @@ class HowToPagesTest {
     void thePageShowsTenTasksInTenLinesEach() throws IOException {
         Map<String, String> tasks = regions("tasks/TenTasks.java");
         assertThat(tasks).hasSize(10);
-        String page = Files.readString(PAGES.resolve("ten-tasks.md"));
+        String page = read(PAGES.resolve("ten-tasks.md"));
         tasks.forEach((name, code) -> {
             assertThat(code.lines().count()).as(name).isLessThanOrEqualTo(TASK_LINES_MAX);
             assertThat(page).as(name).contains(block(code));
@@ -34,7 +34,7 @@ class HowToPagesTest {
         Map<String, String> after = regions("curator/WithBaton.java");
         assertThat(before).hasSizeGreaterThanOrEqualTo(18);
         assertThat(after.keySet()).isEqualTo(before.keySet());
-        String page = Files.readString(PAGES.resolve("migrate-from-curator.md"));
+        String page = read(PAGES.resolve("migrate-from-curator.md"));
         before.forEach((name, code) -> {
             String migrated = after.get(name);
             assertThat(migrated.lines().count())
@@ -42,6 +42,11 @@ class HowToPagesTest {
                     .isLessThanOrEqualTo(code.lines().count());
             assertThat(page).as(name).contains(block(code)).contains(block(migrated));
         });
+    }
+
+    /** Returns the page without the imports of its snippets, which {@code ImportsTest} checks. */
+    private static String read(Path page) throws IOException {
+        return Files.readString(page).replaceAll("(?m)^import .*\n\n?", "");
     }
 
     private static String block(String code) {

@@ -38,7 +38,7 @@ class RecipePagesTest {
         assertThat(example.code()).isNotBlank();
         List<Path> showing = new ArrayList<>();
         for (Path page : pages()) {
-            if (Files.readString(page).contains("```java\n" + example.code() + "\n")) {
+            if (read(page).contains("```java\n" + example.code() + "\n")) {
                 showing.add(page.getFileName());
             }
         }
@@ -50,7 +50,7 @@ class RecipePagesTest {
     @ParameterizedTest
     @MethodSource("recipePages")
     void eachPageSaysWhatEveryPageMust(Path page) throws IOException {
-        String text = Files.readString(page);
+        String text = read(page);
         assertThat(text.lines().toList())
                 .contains("## When to use it", "## Guarantee", "## What happens when", "## Znodes");
         assertThat(examples().filter(example -> text.contains("```java\n" + example.code() + "\n")))
@@ -90,6 +90,11 @@ class RecipePagesTest {
             }
         }
         return examples.stream();
+    }
+
+    /** Returns the page without the imports of its snippets, which {@code ImportsTest} checks. */
+    private static String read(Path page) throws IOException {
+        return Files.readString(page).replaceAll("(?m)^import .*\n\n?", "");
     }
 
     private static List<Path> pages() throws IOException {
