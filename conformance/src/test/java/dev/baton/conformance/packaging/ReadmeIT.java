@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -123,7 +124,9 @@ class ReadmeIT {
 
     /** Returns all dependencies that the page about tests names. */
     private static String testDependencies() throws IOException {
-        return block(Files.readString(TESTS_PAGE), "xml", "<dependency>");
+        return blocks(Files.readString(TESTS_PAGE), "xml").stream()
+                .filter(block -> block.startsWith("<dependency>"))
+                .collect(Collectors.joining("\n"));
     }
 
     /** Returns the dependencies of the README, without the end of the list. */
