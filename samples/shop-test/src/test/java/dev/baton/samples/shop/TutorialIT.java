@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Saves the files of the tutorial for Spring Boot in an empty folder, and builds them with their test. */
+@EnabledIfSystemProperty(named = "baton.full", matches = "true")
 class TutorialIT {
     private static final Path PAGE = Path.of("..", "..", "docs", "tutorials", "spring-boot-service.md");
 
