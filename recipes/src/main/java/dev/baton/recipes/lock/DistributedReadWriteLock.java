@@ -10,7 +10,6 @@ import dev.baton.recipes.internal.contention.SessionMonitor;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
-import dev.baton.recipes.internal.statemachine.ReplacedNode;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.List;
@@ -112,10 +111,9 @@ public final class DistributedReadWriteLock {
         if (!ZnodePath.parent(writer.path()).equals(path) || !name.contains(AdmissionRule.WRITER_LABEL)) {
             throw new IllegalArgumentException(writer + " does not hold the write lock of " + this);
         }
-        ReplacedNode place = new ReplacedNode(name);
         ContentionSpec spec = ContentionSpec.of(
-                        path, AdmissionRule.READER_LABEL, AdmissionRule.readerBehind(place), true, timeout)
-                .withReplaced(place)
+                        path, AdmissionRule.READER_LABEL, AdmissionRule.readerBehind(name), true, timeout)
+                .withReplaced(name)
                 .withData(options.ownerForCurrentThread()::encode);
         CompletableFuture<LockHandle> reader = Acquisition.waiting(client, monitor, spec, options);
         reader.thenRun(writer::release);

@@ -1,11 +1,12 @@
 package dev.baton.simulation.client;
 
+import java.util.function.Consumer;
+import dev.baton.recipes.internal.statemachine.NodeLossReason;
+import dev.baton.recipes.internal.statemachine.OwnNode;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
-import dev.baton.recipes.internal.statemachine.ContentionInput;
 import dev.baton.recipes.internal.statemachine.ContentionMachine;
-import dev.baton.recipes.internal.statemachine.ContentionOutput;
 import dev.baton.recipes.internal.statemachine.NotAdmittedReason;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
@@ -13,8 +14,6 @@ import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.context.ViolationError;
 import dev.baton.wire.op.Sync;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +40,8 @@ public final class LockProgram implements Program {
     private final SharedWorkload workload;
     private final SimClient client;
     private final SeededRandom random;
-    private final SimContentionRequestSender requests;
-    private final ArrayDeque<ContentionInput> inbox = new ArrayDeque<>();
+    private final Commands commands;
+    private final ArrayDeque<Consumer<? super ContentionMachine>> inbox = new ArrayDeque<>();
 
     private @Nullable ContentionMachine machine;
     private Hold hold = Hold.NONE;
@@ -58,7 +57,7 @@ public final class LockProgram implements Program {
         this.workload = workload;
         this.client = client;
         this.random = random;
-        this.requests = new SimContentionRequestSender(client, PARENT, this::tell);
+        this.commands = new Commands();
     }
 
     SimClient client() {
@@ -75,13 +74,12 @@ public final class LockProgram implements Program {
     @Override
     public void onState(ConnectionStateChange change) {
         boolean toldLater = stepping;
-        tell(
-                switch (change.current()) {
-                    case CONNECTED -> new ContentionInput.SessionUp(change.newSessionId());
-                    case CONNECTING, SUSPENDED, READ_ONLY -> new ContentionInput.SessionDown();
-                    case LOST -> new ContentionInput.SessionLost(change.oldSessionId());
-                    case AUTH_FAILED, CLOSED -> new ContentionInput.ClientClosed();
-                });
+        tell(switch (change.current()) {
+ case CONNECTED -> participant -> participant.sessionUp(change.newSessionId());
+ case CONNECTING, SUSPENDED, READ_ONLY -> ContentionMachine::sessionDown;
+ case LOST -> participant -> participant.sessionLost(change.oldSessionId());
+ case AUTH_FAILED, CLOSED -> ContentionMachine::clientClosed;
+ });
         ViolationError.unless(
                 toldLater
                         || change.current() != ConnectionState.LOST
@@ -99,42 +97,40 @@ public final class LockProgram implements Program {
             return;
         }
         UUID id = new UUID(random.nextLong(), random.nextLong());
-        machine = new ContentionMachine(id, "lock-", AdmissionRule.MUTEX, true);
+        machine = new ContentionMachine(commands, OwnNode.first(id, "lock-", null), AdmissionRule.MUTEX, true);
         int mine = ++attempts;
         hold = Hold.NONE;
         handedOver = false;
         creationAsked = false;
         if (client.isConnected()) {
-            tell(new ContentionInput.SessionUp(client.sessionId()));
+            tell(participant -> participant.sessionUp(client.sessionId()));
         }
-        tell(new ContentionInput.Start());
+        tell(ContentionMachine::start);
         client.after(LINGER_NANOS, () -> {
             if (attempts == mine) {
-                tell(new ContentionInput.OwnWatchDue());
+                tell(ContentionMachine::ownWatchDue);
             }
         });
         if (random.oneIn(6)) {
             client.after(random.exponential(workload.paceNanos() * 4), () -> {
                 if (attempts == mine && !handedOver) {
-                    tell(new ContentionInput.Abandon(NotAdmittedReason.TIMEOUT));
+                    tell(participant -> participant.abandon(NotAdmittedReason.TIMEOUT));
                 }
             });
         }
     }
 
-    private void tell(ContentionInput input) {
-        inbox.add(input);
+    private void tell(Consumer<? super ContentionMachine> event) {
+        inbox.add(event);
         if (stepping) {
             return;
         }
         stepping = true;
         try {
-            for (ContentionInput next = inbox.poll(); next != null; next = inbox.poll()) {
+            for (var next = inbox.poll(); next != null; next = inbox.poll()) {
                 ContentionMachine now = machine;
                 if (now != null) {
-                    List<ContentionOutput> out = new ArrayList<>(4);
-                    now.step(next, out);
-                    out.forEach(this::execute);
+                    next.accept(now);
                 }
             }
         } finally {
@@ -142,74 +138,90 @@ public final class LockProgram implements Program {
         }
     }
 
-    private void execute(ContentionOutput output) {
-        switch (output.kind()) {
-            case CREATE_NODE -> {
-                creationAsked = true;
-                requests.create((ContentionOutput.CreateNode) output);
+    /** Follows the reports of the machine, and the requests that show what a run has reached. */
+    private final class Commands extends SimContentionRequestSender {
+        Commands() {
+            super(client, PARENT, LockProgram.this::tell);
+        }
+
+        @Override
+        public void create(int ticket, String prefix, @Nullable String replaced) {
+            creationAsked = true;
+            super.create(ticket, prefix, replaced);
+        }
+
+        @Override
+        public void list(int ticket, boolean sync) {
+            if (sync && creationAsked) {
+                workload.context.reached(CoveragePoint.LOCK_RESOLVED_BY_NAME);
             }
-            case CREATE_PARENTS -> requests.createParents((ContentionOutput.CreateParents) output);
-            case LIST_CHILDREN -> {
-                ContentionOutput.ListChildren list = (ContentionOutput.ListChildren) output;
-                if (list.confirmed() && creationAsked) {
-                    workload.context.reached(CoveragePoint.LOCK_RESOLVED_BY_NAME);
+            super.list(ticket, sync);
+        }
+
+        @Override
+        public void watchNode(int ticket, String name, boolean sync) {
+            workload.context.reached(CoveragePoint.LOCK_WAITED);
+            super.watchNode(ticket, name, sync);
+        }
+
+        @Override
+        public void pause(int ticket, int attempt) {
+            int mine = attempts;
+            client.after(PAUSE_MIN_NANOS << Math.min(attempt - 1, PAUSE_DOUBLINGS_MAX), () -> {
+                if (attempts == mine) {
+                    tell(participant -> participant.pauseOver(ticket));
                 }
-                requests.list(list);
-            }
-            case WATCH_NODE -> {
-                workload.context.reached(CoveragePoint.LOCK_WAITED);
-                requests.watch((ContentionOutput.WatchNode) output);
-            }
-            case WATCH_CHILDREN -> requests.watchChildren((ContentionOutput.WatchChildren) output);
-            case REMOVE_NODE -> requests.remove((ContentionOutput.RemoveNode) output);
-            case PAUSE -> pause((ContentionOutput.Pause) output);
-            case ADMITTED -> admitted((ContentionOutput.Admitted) output);
-            case HOLD_SUSPENDED -> {
-                workload.context.reached(CoveragePoint.LOCK_DOUBTED);
-                hold = Hold.SUSPENDED;
-            }
-            case HOLD_RESUMED -> {
-                workload.context.reached(CoveragePoint.LOCK_CONFIRMED);
-                hold = Hold.HELD;
-                handOver();
-            }
-            case HOLD_LOST -> {
-                workload.context.reached(CoveragePoint.LOCK_LOST);
-                useLate();
-                hold = Hold.NONE;
-            }
-            case REVOCATION_REQUESTED, GAVE_UP -> {
-                // The participant that gives up expects no result.
-            }
-            case FINISHED -> {
-                hold = Hold.NONE;
-                machine = null;
-                inbox.clear();
-                attempts++;
-                client.after(1 + random.exponential(workload.paceNanos()), this::contend);
-            }
+            });
+        }
+
+        @Override
+        public void admitted(String name, long czxid, long session) {
+            hold = Hold.HELD;
+            token = czxid;
+            owner = session;
+            workload.locks.admitted(LockProgram.this, PARENT + "/" + name, token);
+            handOver();
+        }
+
+        @Override
+        public void suspended() {
+            workload.context.reached(CoveragePoint.LOCK_DOUBTED);
+            hold = Hold.SUSPENDED;
+        }
+
+        @Override
+        public void resumed() {
+            workload.context.reached(CoveragePoint.LOCK_CONFIRMED);
+            hold = Hold.HELD;
+            handOver();
+        }
+
+        @Override
+        public void lost(NodeLossReason reason) {
+            workload.context.reached(CoveragePoint.LOCK_LOST);
+            useLate();
+            hold = Hold.NONE;
+        }
+
+        @Override
+        public void revocationRequested() {}
+
+        @Override
+        public void gaveUp(NotAdmittedReason reason) {
+            // The participant that gives up expects no result.
+        }
+
+        @Override
+        public void finished() {
+            hold = Hold.NONE;
+            machine = null;
+            inbox.clear();
+            attempts++;
+            client.after(1 + random.exponential(workload.paceNanos()), LockProgram.this::contend);
         }
     }
 
-    private void pause(ContentionOutput.Pause command) {
-        long nanos = PAUSE_MIN_NANOS << Math.min(command.attempt() - 1, PAUSE_DOUBLINGS_MAX);
-        int mine = attempts;
-        client.after(nanos, () -> {
-            if (attempts == mine) {
-                tell(new ContentionInput.PauseOver(command.ticket()));
-            }
-        });
-    }
-
     // ---- holding ----
-
-    private void admitted(ContentionOutput.Admitted admission) {
-        hold = Hold.HELD;
-        token = admission.czxid();
-        owner = admission.owner();
-        workload.locks.admitted(this, PARENT + "/" + admission.name(), token);
-        handOver();
-    }
 
     /** Hands the lock to the user: now if the session is proven for some time to come, otherwise after it is proven. */
     private void handOver() {
@@ -217,7 +229,7 @@ public final class LockProgram implements Program {
             return;
         }
         if (!client.isConnected() || remainingNanos() < client.timeoutNanos() / TICKS) {
-            inbox.add(new ContentionInput.LeaseExpiring());
+            inbox.add(ContentionMachine::leaseExpiring);
             return;
         }
         handedOver = true;
@@ -226,7 +238,7 @@ public final class LockProgram implements Program {
         client.after(1 + random.exponential(workload.paceNanos() * 3), () -> {
             if (attempts == mine) {
                 hold = Hold.NONE;
-                tell(new ContentionInput.Abandon(NotAdmittedReason.CANCELLED));
+                tell(participant -> participant.abandon(NotAdmittedReason.CANCELLED));
             }
         });
     }
@@ -277,7 +289,7 @@ public final class LockProgram implements Program {
         if (hold == Hold.HELD) {
             long untilDoubt = remainingNanos() - Math.min(client.timeoutNanos() / MARGIN, LINGER_NANOS);
             if (untilDoubt <= 0) {
-                tell(new ContentionInput.LeaseExpiring());
+                tell(ContentionMachine::leaseExpiring);
             } else {
                 wait = Math.min(wait, untilDoubt);
             }

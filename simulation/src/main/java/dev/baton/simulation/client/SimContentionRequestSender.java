@@ -1,5 +1,8 @@
 package dev.baton.simulation.client;
 
+import dev.baton.recipes.internal.statemachine.NodeFailure;
+import dev.baton.recipes.internal.statemachine.ContentionMachine;
+import dev.baton.recipes.internal.statemachine.ContentionCommands;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.AuthFailedException;
 import dev.baton.client.error.BatonException;
@@ -11,9 +14,6 @@ import dev.baton.client.session.WatchUpdate;
 import dev.baton.data.Acl;
 import dev.baton.data.CreateMode;
 import dev.baton.data.WatchEventType;
-import dev.baton.recipes.internal.statemachine.ContentionFailure;
-import dev.baton.recipes.internal.statemachine.ContentionInput;
-import dev.baton.recipes.internal.statemachine.ContentionOutput;
 import dev.baton.wire.op.Create2;
 import dev.baton.wire.op.Delete;
 import dev.baton.wire.op.GetChildren;
@@ -25,38 +25,40 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the commands of a participant as requests, and returns the replies as inputs of its state machine. */
-final class SimContentionRequestSender {
+/** Sends the commands of a participant as requests, and passes the replies to its state machine. */
+abstract class SimContentionRequestSender implements ContentionCommands {
     private static final int ANY_VERSION = -1;
 
     private final SimClient client;
     private final String parent;
-    private final Consumer<ContentionInput> answers;
+    private final Consumer<Consumer<ContentionMachine>> answers;
 
-    SimContentionRequestSender(SimClient client, String parent, Consumer<ContentionInput> answers) {
+    SimContentionRequestSender(SimClient client, String parent, Consumer<Consumer<ContentionMachine>> answers) {
         this.client = client;
         this.parent = parent;
         this.answers = answers;
     }
 
-    void create(ContentionOutput.CreateNode command) {
-        String path = ZnodePath.child(parent, command.prefix());
+    @Override
+    public void create(int ticket, String prefix, @Nullable String replaced) {
+        String path = ZnodePath.child(parent, prefix);
         client.submit(
                 new Create2.Request(path, null, Acl.OPEN, CreateMode.EPHEMERAL_SEQUENTIAL.flag()),
                 path,
-                answer(command.ticket(), response -> {
+                answer(ticket, response -> {
                     Create2.Response made = (Create2.Response) response;
-                    return new ContentionInput.Created(
-                            command.ticket(),
+                    return machine -> machine.created(
+                            ticket,
                             ZnodePath.name(made.path()),
                             made.stat().czxid(),
                             made.stat().ephemeralOwner());
                 }));
     }
 
-    void createParents(ContentionOutput.CreateParents command) {
-        ContentionInput made = new ContentionInput.ParentsCreated(command.ticket());
-        ReplyCallback known = answer(command.ticket(), response -> made);
+    @Override
+    public void createParents(int ticket) {
+        Consumer<ContentionMachine> made = machine -> machine.done(ticket);
+        ReplyCallback known = answer(ticket, response -> made);
         client.submit(
                 new Create2.Request(parent, null, Acl.OPEN, CreateMode.PERSISTENT.flag()),
                 parent,
@@ -69,38 +71,45 @@ final class SimContentionRequestSender {
                 });
     }
 
-    void list(ContentionOutput.ListChildren command) {
-        BatonException[] syncError = syncIf(command.confirmed());
+    @Override
+    public void listLocally(int ticket) {
+ list(ticket, false);
+}
+
+@Override
+public void list(int ticket, boolean sync) {
+        BatonException[] syncError = syncIf(sync);
         ReplyCallback listed = answer(
-                command.ticket(),
-                response -> new ContentionInput.Listed(command.ticket(), ((GetChildren.Response) response).children()));
+                ticket,
+                response -> machine -> machine.listed(ticket, ((GetChildren.Response) response).children()));
         client.submit(
                 new GetChildren.Request(parent, false),
                 parent,
                 (response, zxid, error) -> listed.take(response, zxid, error == null ? syncError[0] : error));
     }
 
-    void watchChildren(ContentionOutput.WatchChildren command) {
+    @Override
+    public void watchChildren(int ticket) {
         client.submit(
                 new GetChildren.Request(parent, true),
                 parent,
                 WatchUpdate.register(
                         WatchUpdate.Kind.CHILDREN,
-                        event -> answers.accept(new ContentionInput.ChildrenChanged(command.ticket()))),
+                        event -> answers.accept(machine -> machine.changed(ticket))),
                 answer(
-                        command.ticket(),
-                        response -> new ContentionInput.Listed(
-                                command.ticket(), ((GetChildren.Response) response).children())));
+                        ticket,
+                        response -> machine -> machine.listed(
+                                ticket, ((GetChildren.Response) response).children())));
     }
 
-    void watch(ContentionOutput.WatchNode command) {
-        int ticket = command.ticket();
-        String path = ZnodePath.child(parent, command.name());
-        BatonException[] syncError = syncIf(command.confirmed());
+    @Override
+    public void watchNode(int ticket, String name, boolean sync) {
+        String path = ZnodePath.child(parent, name);
+        BatonException[] syncError = syncIf(sync);
         ReplyCallback seen = answer(ticket, response -> {
             GetData.Response node = (GetData.Response) response;
-            return new ContentionInput.NodeSeen(
-                    ticket, node.stat().czxid(), node.stat().ephemeralOwner());
+            return machine -> machine.nodeSeen(
+                    ticket, node.stat().czxid(), node.stat().ephemeralOwner(), false);
         });
         client.submit(
                 new GetData.Request(path, true),
@@ -108,19 +117,20 @@ final class SimContentionRequestSender {
                 WatchUpdate.register(WatchUpdate.Kind.DATA, event -> answers.accept(eventOf(ticket, event))),
                 (response, zxid, error) -> {
                     if (error instanceof NoNodeException && syncError[0] == null) {
-                        answers.accept(new ContentionInput.NodeMissing(ticket));
+                        answers.accept(machine -> machine.nodeGone(ticket));
                     } else {
                         seen.take(response, zxid, syncError[0] == null ? error : syncError[0]);
                     }
                 });
     }
 
-    void remove(ContentionOutput.RemoveNode command) {
-        String path = ZnodePath.child(parent, command.name());
+    @Override
+    public void delete(int ticket, String name) {
+        String path = ZnodePath.child(parent, name);
         client.submit(
                 new Delete.Request(path, ANY_VERSION),
                 path,
-                answer(command.ticket(), response -> new ContentionInput.Removed(command.ticket())));
+                answer(ticket, response -> machine -> machine.done(ticket)));
     }
 
     /**
@@ -135,34 +145,34 @@ final class SimContentionRequestSender {
         return failed;
     }
 
-    private static ContentionInput eventOf(int ticket, WatchedEvent event) {
+    private static Consumer<ContentionMachine> eventOf(int ticket, WatchedEvent event) {
         return event.type() == WatchEventType.NODE_DELETED
-                ? new ContentionInput.NodeDeleted(ticket)
-                : new ContentionInput.NodeChanged(ticket);
+                ? machine -> machine.nodeGone(ticket)
+                : machine -> machine.changed(ticket);
     }
 
-    private ReplyCallback answer(int ticket, Function<OpResponse, ContentionInput> success) {
+    private ReplyCallback answer(int ticket, Function<OpResponse, Consumer<ContentionMachine>> success) {
         return (@Nullable OpResponse response, long zxid, @Nullable BatonException error) -> {
             if (error == null && response != null) {
                 answers.accept(success.apply(response));
             } else if (error instanceof ClientClosedException || error instanceof AuthFailedException) {
-                answers.accept(new ContentionInput.ClientClosed());
+                answers.accept(machine -> machine.clientClosed());
             } else {
-                answers.accept(new ContentionInput.Failed(ticket, troubleOf(error)));
+                answers.accept(machine -> machine.failed(ticket, troubleOf(error)));
             }
         };
     }
 
-    private static ContentionFailure troubleOf(@Nullable BatonException error) {
+    private static NodeFailure troubleOf(@Nullable BatonException error) {
         if (error instanceof NoNodeException) {
-            return ContentionFailure.NODE_MISSING;
+            return NodeFailure.CONFLICT;
         }
         if (error == null) {
-            return ContentionFailure.REFUSED;
+            return NodeFailure.REFUSED;
         }
         if (error.applied() == Applied.UNKNOWN) {
-            return ContentionFailure.OUTCOME_UNKNOWN;
+            return NodeFailure.OUTCOME_UNKNOWN;
         }
-        return error.retryable() ? ContentionFailure.TRANSIENT : ContentionFailure.REFUSED;
+        return error.retryable() ? NodeFailure.TRANSIENT : NodeFailure.REFUSED;
     }
 }

@@ -1,7 +1,6 @@
 package dev.baton.recipes.internal.contention;
 
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
-import dev.baton.recipes.internal.statemachine.ReplacedNode;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +24,7 @@ public record ContentionSpec(
         Supplier<byte[]> data,
         AdmissionRule rule,
         boolean waits,
-        @Nullable ReplacedNode replaced,
+        @Nullable String replaced,
         @Nullable ExistingNode existing,
         Duration timeout,
         boolean persistentParent) {
@@ -49,7 +48,7 @@ public record ContentionSpec(
         return new ContentionSpec(parent, label, newData, rule, waits, replaced, existing, timeout, persistentParent);
     }
 
-    public ContentionSpec withReplaced(ReplacedNode newAnchor) {
+    public ContentionSpec withReplaced(String newAnchor) {
         return new ContentionSpec(parent, label, data, rule, waits, newAnchor, existing, timeout, persistentParent);
     }
 

@@ -1,5 +1,7 @@
 package dev.baton.recipes.internal.contention;
 
+import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.event.ConnectionState;
 import dev.baton.client.BatonClient;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.recipes.internal.node.Callbacks;
@@ -18,10 +20,14 @@ public final class HeldNode {
         RELEASED
     }
 
+    private static final int MARGIN = 16;
+    private static final long MARGIN_NANOS_MAX = 250_000_000;
+
     private final ContentionDriver driver;
+    private final BatonClient client;
     private final String path;
     private final long fencingToken;
-    private final SessionLease lease;
+    private final long sessionId;
     private final Callbacks callbacks;
     private final CompletableFuture<NodeLossReason> lost = new CompletableFuture<>();
     private final CompletableFuture<Void> revocation = new CompletableFuture<>();
@@ -30,11 +36,12 @@ public final class HeldNode {
     /** Changed only under the monitor. */
     private volatile State state = State.HELD;
 
-    HeldNode(ContentionDriver driver, String path, long fencingToken, SessionLease lease, Callbacks callbacks) {
+    HeldNode(ContentionDriver driver, BatonClient client, String path, long fencingToken, long sessionId, Callbacks callbacks) {
         this.driver = driver;
+        this.client = client;
         this.path = path;
         this.fencingToken = fencingToken;
-        this.lease = lease;
+        this.sessionId = sessionId;
         this.callbacks = callbacks;
     }
 
@@ -50,7 +57,7 @@ public final class HeldNode {
 
     /** Returns the id of the session that owns the node. */
     public long sessionId() {
-        return lease.sessionId();
+        return sessionId;
     }
 
     /** Returns the callbacks of the recipe. */
@@ -60,7 +67,7 @@ public final class HeldNode {
 
     /** Returns the view of the client for the library. */
     public BatonClient client() {
-        return lease.client();
+        return client;
     }
 
     public State state() {
@@ -69,12 +76,12 @@ public final class HeldNode {
 
     /** Returns whether the client can prove now that it holds the node. Sends no request. */
     public boolean isProven() {
-        return state == State.HELD && lease.holds();
+        return state == State.HELD && client.state() == ConnectionState.CONNECTED && leaseNanos() > 0;
     }
 
     /** Returns the remaining session lease; 0 if the node is lost or released. */
     public long remainingNanos() {
-        return isOver() ? 0 : Math.max(0, lease.remainingNanos());
+        return isOver() ? 0 : Math.max(0, leaseNanos());
     }
 
     /**
@@ -159,14 +166,14 @@ public final class HeldNode {
         revocation.complete(null);
     }
 
-    /** Returns whether the session lease is sufficient for an admission. */
+    /** Returns whether the session lease is sufficient for an admission: at least a sixth of the session timeout. */
     boolean isFresh() {
-        return lease.isFresh();
+        return client.state() == ConnectionState.CONNECTED && leaseNanos() >= client.sessionTimeout().toNanos() / 6;
     }
 
     /** Returns whether the participant must be suspended because its session lease is about to end. */
     boolean isSuspended() {
-        return state == State.HELD && lease.nanosUntilExpiring() <= 0;
+        return nanosUntilExpiring() <= 0;
     }
 
     /**
@@ -174,7 +181,21 @@ public final class HeldNode {
      * the node.
      */
     long nanosUntilExpiring() {
-        return state == State.HELD ? lease.nanosUntilExpiring() : Long.MAX_VALUE;
+        long forListeners = Math.min(client.sessionTimeout().toNanos() / MARGIN, MARGIN_NANOS_MAX);
+        return state == State.HELD ? leaseNanos() - forListeners : Long.MAX_VALUE;
+    }
+
+    /**
+     * Returns how long the session certainly lives, in nanoseconds; 0 or less if that is uncertain. It reads the
+     * session id before and after the lease. If the client has opened a new session in between, the lease belongs to
+     * that one.
+     */
+    private long leaseNanos() {
+        if (client.sessionId() != sessionId) {
+            return 0;
+        }
+        long remaining = ClientHooks.leaseExpiryNanos(client) - System.nanoTime();
+        return client.sessionId() == sessionId ? remaining : 0;
     }
 
     private boolean isOver() {

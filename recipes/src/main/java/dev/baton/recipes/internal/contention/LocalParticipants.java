@@ -4,14 +4,12 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.baton.client.BatonClient;
 import dev.baton.client.internal.ClientHooks;
-import dev.baton.recipes.internal.statemachine.ContentionInput;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,15 +24,25 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Replies can arrive in any order: a late one only makes a participant ask the server.
  */
 final class LocalParticipants {
-    /** A participant that waits for the end of a node, with the ticket of its command. */
-    private record Follower(int ticket, Consumer<ContentionInput> inputs) {}
+    /** A participant that waits for the end of a local node. */
+    interface Follower {
+        /**
+         * Reports that the local participant no longer has the node.
+         *
+         * @param ticket as passed to {@link #follow}
+         * @param deleted whether the server has deleted the node; if not, it can still exist
+         */
+        void localNodeEnded(int ticket, boolean deleted);
+    }
+
+    private record Following(int ticket, Follower follower) {}
 
     /** By client and parent node, with weak references. */
     private static final Cache<BatonClient, Cache<String, LocalParticipants>> ALL =
             Caffeine.newBuilder().weakKeys().build();
 
     /** The nodes of local participants, each with the participants that wait for its end; guarded by this. */
-    private final Map<String, List<Follower>> followersByNode = new HashMap<>();
+    private final Map<String, List<Following>> followersByNode = new HashMap<>();
 
     /**
      * The latest list of the children, without local participants that have left since. It is null while there are no
@@ -65,20 +73,20 @@ final class LocalParticipants {
 
     /** Reports that the server has deleted a node, or that the node did not exist. */
     void removed(String name) {
-        for (Follower follower : forget(name, true)) {
-            loop.execute(() -> follower.inputs().accept(new ContentionInput.NodeDeleted(follower.ticket())));
+        for (Following following : forget(name, true)) {
+            loop.execute(() -> following.follower().localNodeEnded(following.ticket(), true));
         }
     }
 
     /** Reports that a participant no longer follows its node, which can still exist. */
     void abandoned(String name) {
-        for (Follower follower : forget(name, false)) {
-            loop.execute(() -> follower.inputs().accept(new ContentionInput.NodeChanged(follower.ticket())));
+        for (Following following : forget(name, false)) {
+            loop.execute(() -> following.follower().localNodeEnded(following.ticket(), false));
         }
     }
 
-    private synchronized List<Follower> forget(String name, boolean gone) {
-        List<Follower> followers = followersByNode.remove(name);
+    private synchronized List<Following> forget(String name, boolean gone) {
+        List<Following> followers = followersByNode.remove(name);
         if (followersByNode.isEmpty()) {
             children = null;
         } else if (gone && children != null) {
@@ -91,17 +99,17 @@ final class LocalParticipants {
      * Reports the end of a node to a participant, like a watch. The result is false if the node is not local; then the
      * participant must ask the server.
      */
-    synchronized boolean follow(String name, int ticket, Consumer<ContentionInput> inputs) {
-        unfollow(name, inputs);
-        List<Follower> followers = followersByNode.get(name);
-        return followers != null && followers.add(new Follower(ticket, inputs));
+    synchronized boolean follow(String name, int ticket, Follower follower) {
+        unfollow(name, follower);
+        List<Following> followers = followersByNode.get(name);
+        return followers != null && followers.add(new Following(ticket, follower));
     }
 
     /** Stops the reports to a participant. */
-    synchronized void unfollow(String name, Consumer<ContentionInput> inputs) {
-        List<Follower> followers = followersByNode.get(name);
+    synchronized void unfollow(String name, Follower follower) {
+        List<Following> followers = followersByNode.get(name);
         if (followers != null) {
-            followers.removeIf(follower -> follower.inputs() == inputs);
+            followers.removeIf(following -> following.follower() == follower);
         }
     }
 

@@ -1,13 +1,15 @@
 package dev.baton.recipes.internal.contention;
 
+import java.util.function.Consumer;
+import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.statemachine.SessionEvents;
+import dev.baton.recipes.internal.statemachine.ContentionMachine;
 import dev.baton.client.BatonClient;
-import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.statemachine.ContentionInput;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -56,17 +58,11 @@ public final class SessionMonitor {
                 states = ClientHooks.addListener(client, this::onStateChange);
             }
             // The listener can still receive older changes. The participant recognises them by their session.
-            ConnectionState state = client.state();
-            long session = client.sessionId();
-            if (state.isFinal()) {
-                driver.post(new ContentionInput.ClientClosed());
-            } else if (state == ConnectionState.CONNECTED && session != 0) {
-                driver.post(new ContentionInput.SessionUp(session));
-            }
-            driver.post(new ContentionInput.Start());
+            driver.enqueue(RecipeUtils.firstEventOf(client));
+            driver.enqueue(ContentionMachine::start);
             arm(earlier(driver.deadlineNanos(), driver.ownWatchDueNanos()));
         }
-        driver.attend();
+        driver.drain();
     }
 
     /**
@@ -118,24 +114,12 @@ public final class SessionMonitor {
     }
 
     private void onStateChange(ConnectionStateChange change) {
-        ContentionInput input = inputOf(change);
-        for (ContentionDriver driver : postToAll(input)) {
-            driver.attend();
-        }
+        enqueueForAll(RecipeUtils.eventOf(change)).forEach(ContentionDriver::drain);
     }
 
-    private synchronized List<ContentionDriver> postToAll(ContentionInput input) {
-        drivers.forEach(driver -> driver.post(input));
+    private synchronized List<ContentionDriver> enqueueForAll(Consumer<SessionEvents> event) {
+        drivers.forEach(driver -> driver.enqueue(event));
         return List.copyOf(drivers);
-    }
-
-    private static ContentionInput inputOf(ConnectionStateChange change) {
-        return switch (change.current()) {
-            case CONNECTED -> new ContentionInput.SessionUp(change.newSessionId());
-            case CONNECTING, SUSPENDED, READ_ONLY -> new ContentionInput.SessionDown();
-            case LOST -> new ContentionInput.SessionLost(change.oldSessionId());
-            case AUTH_FAILED, CLOSED -> new ContentionInput.ClientClosed();
-        };
     }
 
     /** Plans the next tick within one period, and not after the given time. */

@@ -1,5 +1,5 @@
 /**
- * The drivers of contention: {@link dev.baton.recipes.internal.contention.ContentionDriver} steps the state machine of
+ * The drivers of contention: {@link dev.baton.recipes.internal.contention.ContentionDriver} runs the state machine of
  * one participant and sends its requests. {@link dev.baton.recipes.internal.contention.SessionMonitor} reports session
  * changes and time to all participants of one recipe object. {@link dev.baton.recipes.internal.contention.HeldNode} is
  * the node of an admitted participant.

@@ -1,5 +1,6 @@
 package dev.baton.recipes.internal.node;
 
+import java.util.function.Function;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
 import dev.baton.client.ReadOptions;
@@ -75,45 +76,35 @@ public final class NodeWatch {
     public static CompletableFuture<NodeSnapshot> readAsync(BatonClient client, String path, Duration timeout) {
         BatonClient onLoop = ClientHooks.onEventLoop(client);
         CompletableFuture<Void> synced = onLoop.syncAsync(path, timeout);
-        return snapshot(
-                synced,
-                onLoop.getDataAsync(path, ReadOptions.DEFAULT.withTimeout(timeout))
-                        .thenApply(NodeWatch::of));
+        CompletableFuture<NodeData> read = onLoop.getDataAsync(path, ReadOptions.DEFAULT.withTimeout(timeout));
+        return snapshot(synced.thenCompose(done -> read), NodeWatch::of);
     }
 
     /** Reads the data of a znode, which need not exist; with {@code sync}, the result includes all earlier commits. */
     static CompletableFuture<NodeSnapshot> readDataAsync(BatonClient client, String path, boolean sync) {
-        CompletableFuture<?> synced = RecipeUtils.syncIf(sync, client, path);
-        return snapshot(synced, client.getDataAsync(path).thenApply(NodeWatch::of));
+        return snapshot(RecipeUtils.afterSync(sync, client, path, () -> client.getDataAsync(path)), NodeWatch::of);
     }
 
     /** Does the same for the children of a znode. */
     static CompletableFuture<NodeSnapshot> readChildrenAsync(BatonClient client, String path, boolean sync) {
-        CompletableFuture<?> synced = RecipeUtils.syncIf(sync, client, path);
-        return snapshot(
-                synced,
-                client.getChildrenAsync(path).thenApply(list -> NodeSnapshot.of(list.stat(), null, list.names())));
+        return snapshot(RecipeUtils.afterSync(sync, client, path, () -> client.getChildrenAsync(path)), list -> NodeSnapshot.of(list.stat(), null, list.names()));
     }
 
     private static NodeSnapshot of(NodeData node) {
         return NodeSnapshot.of(node.stat(), node.data(), List.of());
     }
 
-    /** Returns the result of a read, which counts only if the sync before it has succeeded. */
-    private static CompletableFuture<NodeSnapshot> snapshot(
-            CompletableFuture<?> synced, CompletableFuture<NodeSnapshot> read) {
+    private static <T> CompletableFuture<NodeSnapshot> snapshot(CompletableFuture<T> read, Function<T, NodeSnapshot> snapshotOf) {
         CompletableFuture<NodeSnapshot> result = new CompletableFuture<>();
-        read.whenComplete((snapshot, error) -> synced.whenComplete((done, syncError) -> {
-            if (syncError != null) {
-                result.completeExceptionally(syncError);
-            } else if (error == null) {
-                result.complete(snapshot);
+        read.whenComplete((reply, error) -> {
+            if (error == null) {
+                result.complete(snapshotOf.apply(reply));
             } else if (RecipeUtils.unwrapped(error) instanceof NoNodeException) {
                 result.complete(NodeSnapshot.MISSING);
             } else {
                 result.completeExceptionally(RecipeUtils.unwrapped(error));
             }
-        }));
+        });
         return result;
     }
 

@@ -123,9 +123,15 @@ public final class RecipeUtils {
                 : SessionEvents::sessionDown;
     }
 
-    /** Sends a sync before the read that follows, if it is needed. The read counts only if the sync succeeds. */
-    public static CompletableFuture<?> syncIf(boolean needed, BatonClient client, String path) {
-        return needed ? client.syncAsync(path) : CompletableFuture.completedFuture(path);
+    /** Sends a read, directly behind a sync if that is needed. The reply of the read counts only if the sync succeeds. */
+    public static <T> CompletableFuture<T> afterSync(
+            boolean needed, BatonClient client, String path, Supplier<CompletableFuture<T>> read) {
+        if (!needed) {
+            return read.get();
+        }
+        CompletableFuture<Void> synced = client.syncAsync(path);
+        CompletableFuture<T> reply = read.get();
+        return synced.thenCompose(done -> reply);
     }
 
     /** Returns the result of a call. If the call throws, for example because of user code, returns a failed future. */

@@ -36,7 +36,17 @@ public final class SerialExecutor implements Executor {
 
     @Override
     public void execute(Runnable action) {
+        enqueue(action);
+        drain();
+    }
+
+    /** Adds an action for a caller that holds a lock. The caller must call {@link #drain()} without the lock. */
+    public void enqueue(Runnable action) {
         actions.add(action);
+    }
+
+    /** Runs the actions in the queue, unless another thread is doing so. */
+    public void drain() {
         if (given.getAndIncrement() == 0) {
             threads.execute(this::runAll);
         }

@@ -49,8 +49,11 @@ public interface AdmissionRule {
     AdmissionRule READER = position -> awaitNearest(position, AdmissionRule::isWriter, true);
 
     /** Admits a reader that replaces a writer of the same owner, and ignores that writer. */
-    static AdmissionRule readerBehind(ReplacedNode writer) {
-        return position -> awaitNearest(position, name -> isWriter(name) && !name.equals(writer.name()), true);
+    static AdmissionRule readerBehind(String writer) {
+        if (QueuePosition.sequenceOf(writer) == QueuePosition.NO_SEQUENCE) {
+            throw new IllegalArgumentException("the name of a sequential znode ends in a number: " + writer);
+        }
+        return position -> awaitNearest(position, name -> isWriter(name) && !name.equals(writer), true);
     }
 
     /**
@@ -59,7 +62,7 @@ public interface AdmissionRule {
      * <p>The end of any holder can admit a participant, so participants watch the children and not the one directly
      * before them. If only one waits at a time, no participant wakes up without need.
      *
-     * @param limit read at each decision; send {@link ContentionInput.RuleChanged} when it changes
+     * @param limit read at each decision; call {@link ContentionMachine#ruleChanged} when it changes
      */
     static AdmissionRule limited(Limit limit) {
         return position -> position.aheadCount(name -> true) < limit.holdersMax()
@@ -83,7 +86,7 @@ public interface AdmissionRule {
     }
 
     private static boolean isParticipant(String name) {
-        int start = SequenceNumber.startIn(name);
+        int start = QueuePosition.sequenceStart(name);
         return start > 0
                 && LABELS.stream().anyMatch(label -> hasLabel(name, label, start) || hasLabel(name, label, start - 1));
     }
@@ -110,7 +113,7 @@ public interface AdmissionRule {
         boolean onlyReaders = true;
         for (String name : inOrder) {
             onlyReaders &= name.contains(READER_LABEL) || name.contains(FOREIGN_READER_LABEL);
-            if (count > 0 && !onlyReaders && SequenceNumber.of(name) != SequenceNumber.of(inOrder.get(0))) {
+            if (count > 0 && !onlyReaders && QueuePosition.sequenceOf(name) != QueuePosition.sequenceOf(inOrder.get(0))) {
                 break;
             }
             count++;
@@ -139,23 +142,8 @@ public interface AdmissionRule {
 
     /** The decision for one participant. */
     sealed interface Decision {
-        /** Returns the kind of the decision. */
-        Kind kind();
-
-        /** One constant for each decision. */
-        enum Kind {
-            ADMIT,
-            AWAIT,
-            AWAIT_CHANGE
-        }
-
         /** Admit the participant. */
-        record Admit() implements Decision {
-            @Override
-            public Kind kind() {
-                return Kind.ADMIT;
-            }
-        }
+        record Admit() implements Decision {}
 
         /**
          * Decide again when the node of another participant is deleted.
@@ -166,19 +154,9 @@ public interface AdmissionRule {
          * @param secondPredecessor the participant before that node; null if its end does not matter. When it is
          *     deleted, the participant lists the children in advance
          */
-        record Await(String name, boolean last, @Nullable String secondPredecessor) implements Decision {
-            @Override
-            public Kind kind() {
-                return Kind.AWAIT;
-            }
-        }
+        record Await(String name, boolean last, @Nullable String secondPredecessor) implements Decision {}
 
         /** Decide again when the children have changed. */
-        record AwaitChange() implements Decision {
-            @Override
-            public Kind kind() {
-                return Kind.AWAIT_CHANGE;
-            }
-        }
+        record AwaitChange() implements Decision {}
     }
 }

@@ -1,13 +1,7 @@
 package dev.baton.recipes.internal.statemachine;
 
 import dev.baton.recipes.internal.statemachine.AdmissionRule.Decision;
-import dev.baton.recipes.internal.statemachine.ContentionInput.Created;
-import dev.baton.recipes.internal.statemachine.ContentionInput.Failed;
-import dev.baton.recipes.internal.statemachine.ContentionInput.Listed;
-import dev.baton.recipes.internal.statemachine.ContentionInput.NodeSeen;
-import dev.baton.recipes.internal.statemachine.PendingCommands.Role;
 import java.util.List;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,9 +28,10 @@ import org.jspecify.annotations.Nullable;
  *       or its node, it creates a new node with a new id, at the end of the queue. A holder loses its admission.
  *   <li><b>Reconnection.</b> The machine ignores earlier watches, and reads its own node and the one before it again. A
  *       holder stays suspended until it has read its node after a sync, with the same creation zxid and owner.
- *   <li><b>Admission without a list.</b> See {@link PredecessorWatch}.
+ *   <li><b>Admission without a list.</b> The machine also watches the second predecessor. When that one is deleted,
+ *       the machine lists the children in advance. So it knows that it is next when its predecessor ends.
  *   <li><b>The watch on the own node.</b> The machine watches its own node only from
- *       {@link ContentionInput.OwnWatchDue} on, so that short participations need no such watch. Before that, the node
+ *       {@link #ownWatchDue} on, so that short participations need no such watch. Before that, the node
  *       can disappear with its session, or because another client deletes it. The machine notices the latter when it
  *       sets the watch.
  *   <li><b>Servers that are behind.</b> Such a server shows participants that have left. But if it shows the own node,
@@ -47,19 +42,38 @@ import org.jspecify.annotations.Nullable;
  *       has no reply yet, it first waits for its outcome.
  * </ul>
  *
- * <p>Not thread-safe; the driver steps the machine with one input at a time.
+ * <p>Replies and watch events carry the ticket of their request. The machine ignores tickets that it has given up, so
+ * late and repeated events do no harm. Not thread-safe; the driver calls one method at a time.
  */
-public final class ContentionMachine {
+public final class ContentionMachine implements SessionEvents {
+    /** The ticket of a request that does not exist. */
+    private static final int NONE = 0;
+
+    private enum Phase {
+        IDLE,
+        CREATING,
+        CREATING_PARENTS,
+        RESOLVING_CREATE,
+        VERIFYING_NODE,
+        RANKING,
+        WAITING,
+        HOLDING,
+        SUSPENDED,
+        REMOVING,
+        DONE
+    }
+
+    private final ContentionCommands commands;
     private final AdmissionRule rule;
     private final boolean waits;
-    private final PendingCommands commands = new PendingCommands();
 
-    private ContentionPhase phase = ContentionPhase.IDLE;
+    private Phase phase = Phase.IDLE;
     private boolean up;
     private long session;
     private int failures;
+    private OwnNode own;
 
-    /** The command of the current phase waits for the session or for the end of a pause. */
+    /** The request of the current phase waits for the session or for the end of a pause. */
     private boolean stalled;
 
     /** The recipe no longer needs the node, but the outcome of its creation is not known yet. */
@@ -68,103 +82,148 @@ public final class ContentionMachine {
     /** The participation lasts long or has lost its connection, so the machine watches its own node. */
     private boolean watchesOwnNode;
 
-    private final RevocationState revocation = new RevocationState();
-    private OwnNode own;
+    /** The server has confirmed the watch of {@link #ownTicket}. */
+    private boolean ownWatchConfirmed;
+
+    /** The list that has arrived before the reply of the creation. */
     private @Nullable List<String> earlyNames;
-    private final PredecessorWatch predecessorWatch = new PredecessorWatch(commands);
+
+    /** What the participant waits for. */
+    private @Nullable Decision awaited;
+
+    /**
+     * The predecessor has the same session. The end of the session deletes both nodes at once, and the events can come
+     * in any order.
+     */
+    private boolean predecessorInSameSession;
+
+    private boolean revocationRequested;
+    private boolean revocationReported;
+
+    // The requests whose reply or event the machine waits for. It ignores all other tickets.
+    private int createTicket;
+    private int listTicket;
+    private int ownTicket;
+    private int predecessorTicket;
+    private int secondPredecessorTicket;
+    private int parentsOrDeleteTicket;
+    private int pauseTicket;
+    private int lastTicket;
 
     /**
      * Creates a participation.
      *
-     * @param id a unique id for the names of this participation
-     * @param label the part of the name between the id and the sequence number, for example {@code lock-}
+     * @param own the node to create, or an existing node of the session
      * @param rule decides when the participant is admitted
      * @param waits false to end with {@link NotAdmittedReason#BUSY} instead of waiting
      */
-    public ContentionMachine(UUID id, String label, AdmissionRule rule, boolean waits) {
-        this(id, label, rule, waits, null);
-    }
-
-    /**
-     * Creates a participation that takes the place of another node of the same owner. It ends if that node does not
-     * exist.
-     *
-     * @param replaced that node; null for a place at the end of the queue
-     */
-    public ContentionMachine(
-            UUID id, String label, AdmissionRule rule, boolean waits, @Nullable ReplacedNode replaced) {
-        this(OwnNode.first(id, label, replaced), rule, waits);
-    }
-
-    private ContentionMachine(OwnNode own, AdmissionRule rule, boolean waits) {
+    public ContentionMachine(ContentionCommands commands, OwnNode own, AdmissionRule rule, boolean waits) {
+        this.commands = commands;
         this.own = own;
         this.rule = rule;
         this.waits = waits;
     }
 
-    /** Creates a participation with an existing node of the session. It never creates a node. */
-    public static ContentionMachine resuming(String name, long czxid, AdmissionRule rule) {
-        return new ContentionMachine(OwnNode.takenOver(name, czxid), rule, false);
+    // ---- events of the recipe and of the clock
+
+    /** Begins the participation. Events of the session can come before or after this call. */
+    public void start() {
+        if (phase == Phase.IDLE) {
+            enter(own.isTakenOver() ? Phase.VERIFYING_NODE : Phase.CREATING);
+        }
     }
 
-    /** Processes one input and appends the outputs. There are no outputs after {@link ContentionOutput.Finished}. */
-    public void step(ContentionInput input, List<ContentionOutput> out) {
-        if (phase == ContentionPhase.DONE) {
+    /**
+     * Ends the participation, because the recipe no longer needs the admission. If the participant holds its node, it
+     * releases it, and the reason has no meaning.
+     */
+    public void abandon(NotAdmittedReason reason) {
+        if (abandoned) {
             return;
         }
-        switch (input.kind()) {
-            case START -> enter(own.isTakenOver() ? ContentionPhase.VERIFYING_NODE : ContentionPhase.CREATING, out);
-            case SESSION_UP -> onSessionUp(((ContentionInput.SessionUp) input).sessionId(), out);
-            case SESSION_DOWN -> onSessionDown(out);
-            case SESSION_LOST -> onSessionLost(((ContentionInput.SessionLost) input).sessionId(), out);
-            case CLIENT_CLOSED -> onClientClosed(out);
-            case CREATED -> onCreated((Created) input, out);
-            case PARENTS_CREATED -> onParentsCreated(((ContentionInput.ParentsCreated) input).ticket(), out);
-            case LISTED -> onListed(((Listed) input).ticket(), ((Listed) input).names(), out);
-            case NODE_SEEN -> onNodeSeen((NodeSeen) input, out);
-            case NODE_MISSING -> onNodeGone(((ContentionInput.NodeMissing) input).ticket(), out);
-            case NODE_DELETED -> onNodeGone(((ContentionInput.NodeDeleted) input).ticket(), out);
-            case NODE_CHANGED -> onChanged(((ContentionInput.NodeChanged) input).ticket(), out);
-            case CHILDREN_CHANGED -> onChanged(((ContentionInput.ChildrenChanged) input).ticket(), out);
-            case REMOVED -> onRemoved(((ContentionInput.Removed) input).ticket(), out);
-            case FAILED -> onFailed(((Failed) input).ticket(), ((Failed) input).failure(), out);
-            case PAUSE_OVER -> onPauseOver(((ContentionInput.PauseOver) input).ticket(), out);
-            case LEASE_EXPIRING -> onLeaseExpiring(out);
-            case RULE_CHANGED -> onRuleChanged(out);
-            case OWN_WATCH_DUE -> onOwnWatchDue(out);
-            case ABANDON -> onAbandon(((ContentionInput.Abandon) input).reason(), out);
+        switch (phase) {
+            case IDLE, CREATING_PARENTS -> giveUpAndFinish(reason);
+            case CREATING, RESOLVING_CREATE -> {
+                if (phase == Phase.CREATING && createTicket == NONE) {
+                    giveUpAndFinish(reason);
+                } else {
+                    abandoned = true;
+                    commands.gaveUp(reason);
+                }
+            }
+            case VERIFYING_NODE, RANKING, WAITING -> giveUpAndRemove(reason);
+            case HOLDING, SUSPENDED -> enter(Phase.REMOVING);
+            case REMOVING, DONE -> {
+                // the participation ends already
+            }
         }
     }
 
-    private void onSessionUp(long sessionId, List<ContentionOutput> out) {
+    /** Reports that the admission rule has changed. */
+    public void ruleChanged() {
+        if (phase == Phase.WAITING && !stalled) {
+            dropPredecessors();
+            enter(Phase.RANKING);
+        }
+    }
+
+    /** Reports that the session lease is about to end, so that a holder must confirm its node. */
+    public void leaseExpiring() {
+        if (phase == Phase.HOLDING) {
+            suspend();
+            proceed();
+        }
+    }
+
+    /** Reports that the participation lasts longer than most. The driver calls this for each such participant. */
+    public void ownWatchDue() {
+        watchesOwnNode = true;
+        if ((phase == Phase.WAITING || phase == Phase.HOLDING) && !stalled) {
+            proceed();
+        }
+    }
+
+    /** Reports the end of a pause. */
+    public void pauseOver(int ticket) {
+        if (ticket == pauseTicket && stalled) {
+            proceed();
+        }
+    }
+
+    // ---- events of the session
+
+    @Override
+    public void sessionUp(long sessionId) {
         if (session != 0 && session != sessionId) {
-            onSessionLost(session, out);
+            sessionLost(session);
         }
         session = sessionId;
         up = true;
         failures = 0;
         if (stalled) {
-            proceed(out);
+            proceed();
         }
     }
 
-    private void onSessionDown(List<ContentionOutput> out) {
+    @Override
+    public void sessionDown() {
         up = false;
         switch (phase) {
             case IDLE, CREATING, CREATING_PARENTS, RESOLVING_CREATE, VERIFYING_NODE, REMOVING, DONE -> {
-                // the reply still arrives, and contains the outcome of the command
+                // the reply still arrives, and contains the outcome of the request
             }
-            case RANKING -> commands.dropOwn();
+            case RANKING -> ownTicket = NONE;
             case WAITING, SUSPENDED -> {
-                commands.dropWatches();
+                dropWatches();
                 stalled = true;
                 watchesOwnNode = true; // the own node may have been deleted meanwhile
             }
-            case HOLDING -> suspend(out);
+            case HOLDING -> suspend();
         }
     }
 
-    private void onSessionLost(long sessionId, List<ContentionOutput> out) {
+    @Override
+    public void sessionLost(long sessionId) {
         if (session != 0 && session != sessionId) {
             return;
         }
@@ -177,439 +236,466 @@ public final class ContentionMachine {
             case CREATING -> {
                 // wait for the reply of the creation, which can belong to the next session
             }
-            case RESOLVING_CREATE, VERIFYING_NODE, RANKING, WAITING -> restart(out);
-            case HOLDING, SUSPENDED -> lose(NodeLossReason.SESSION_LOST, out);
-            case REMOVING -> finish(out);
+            case RESOLVING_CREATE, VERIFYING_NODE, RANKING, WAITING -> restart();
+            case HOLDING, SUSPENDED -> lose(NodeLossReason.SESSION_LOST);
+            case REMOVING -> finish();
         }
     }
 
-    private void onClientClosed(List<ContentionOutput> out) {
-        if (phase == ContentionPhase.HOLDING || phase == ContentionPhase.SUSPENDED) {
-            lose(NodeLossReason.CLIENT_CLOSED, out);
-            return;
+    @Override
+    public void clientClosed() {
+        if (isAdmitted()) {
+            lose(NodeLossReason.CLIENT_CLOSED);
+        } else if (phase == Phase.REMOVING) {
+            finish();
+        } else if (phase != Phase.DONE) {
+            giveUpAndFinish(NotAdmittedReason.CLOSED);
         }
-        if (phase != ContentionPhase.REMOVING && !abandoned) {
-            out.add(new ContentionOutput.GaveUp(NotAdmittedReason.CLOSED));
-        }
-        finish(out);
     }
 
-    private void onCreated(Created created, List<ContentionOutput> out) {
-        if (commands.roleOf(created.ticket()) != Role.CREATE) {
+    // ---- replies and watch events
+
+    /** Reports that the server has created the own node, with this name and creation zxid, for this session. */
+    public void created(int ticket, String name, long czxid, long owner) {
+        if (ticket != createTicket) {
             return;
         }
-        commands.settle(created.ticket());
+        createTicket = NONE;
         failures = 0;
-        if (session != 0 && created.owner() != session) {
-            restart(out);
+        if (session == 0 || owner != session) {
+            // the reply arrives after the end of its session, which deletes the node
+            restart();
             return;
         }
-        own = own.found(created.name()).seen(created.czxid(), created.owner());
-        if (session == 0) {
-            // the reply arrives after the end of its session, which deletes the node
-            restart(out);
-        } else if (abandoned) {
-            enter(ContentionPhase.REMOVING, out);
+        own = own.found(name).seen(czxid, owner);
+        if (abandoned) {
+            enter(Phase.REMOVING);
+            return;
+        }
+        List<String> names = earlyNames;
+        earlyNames = null;
+        if (names != null && names.contains(name)) {
+            phase = Phase.RANKING;
+            rank(names);
+        } else if (listTicket != NONE) {
+            phase = Phase.RANKING;
         } else {
-            List<String> names = earlyNames;
-            earlyNames = null;
-            if (names != null && names.contains(created.name())) {
-                phase = ContentionPhase.RANKING;
-                rank(names, out);
-            } else if (commands.isListing()) {
-                phase = ContentionPhase.RANKING;
-            } else {
-                // there is no list, or it is older than a repeated creation
-                enter(ContentionPhase.RANKING, out);
+            // there is no list, or it is older than a repeated creation
+            enter(Phase.RANKING);
+        }
+    }
+
+    /** Reports that the client has created the parent, or deleted the own node. */
+    public void done(int ticket) {
+        if (ticket == parentsOrDeleteTicket && phase == Phase.CREATING_PARENTS) {
+            parentsOrDeleteTicket = NONE;
+            enter(Phase.CREATING);
+        } else if (ticket == parentsOrDeleteTicket && phase == Phase.REMOVING) {
+            finish();
+        }
+    }
+
+    /** Reports the participants among the children of the parent. */
+    public void listed(int ticket, List<String> names) {
+        if (ticket == predecessorTicket) {
+            // the server watches the children from now on
+            failures = 0;
+            rank(names);
+        } else if (ticket == listTicket) {
+            listTicket = NONE;
+            failures = 0;
+            switch (phase) {
+                case CREATING -> earlyNames = names;
+                case RESOLVING_CREATE -> resolveCreate(names);
+                default -> rank(names);
             }
         }
     }
 
-    private void onParentsCreated(int ticket, List<ContentionOutput> out) {
-        if (phase == ContentionPhase.CREATING_PARENTS && commands.roleOf(ticket) == Role.WORK) {
-            commands.settle(ticket);
-            enter(ContentionPhase.CREATING, out);
-        }
-    }
-
-    private void onListed(int ticket, List<String> names, List<ContentionOutput> out) {
-        Role role = commands.roleOf(ticket);
-        if (role == Role.PREDECESSOR) {
-            // the server watches the children from now on
-            failures = 0;
-            rank(names, out);
-            return;
-        }
-        if (role != Role.LIST) {
-            return;
-        }
-        commands.settle(ticket);
-        failures = 0;
-        if (phase == ContentionPhase.CREATING) {
-            earlyNames = names;
-        } else if (phase == ContentionPhase.RESOLVING_CREATE) {
-            resolve(names, out);
-        } else {
-            rank(names, out);
-        }
-    }
-
-    private void resolve(List<String> names, List<ContentionOutput> out) {
+    private void resolveCreate(List<String> names) {
         String name = own.among(names);
         if (name == null) {
-            restart(out);
+            restart();
         } else {
             own = own.found(name);
-            enter(abandoned ? ContentionPhase.REMOVING : ContentionPhase.VERIFYING_NODE, out);
+            enter(abandoned ? Phase.REMOVING : Phase.VERIFYING_NODE);
         }
     }
 
-    private void rank(List<String> names, List<ContentionOutput> out) {
+    private void rank(List<String> names) {
         QueuePosition position = QueuePosition.of(own.knownName(), names);
         if (!position.present()) {
-            restart(out);
+            restart();
             return;
         }
         Decision decision = rule.decide(position);
-        if (decision.kind() == Decision.Kind.ADMIT) {
-            commands.dropAwaited();
-            hold(out);
+        if (decision instanceof Decision.Admit) {
+            dropPredecessors();
+            hold();
         } else if (waits) {
-            predecessorWatch.await(decision);
-            enter(ContentionPhase.WAITING, out);
+            if (awaited instanceof Decision.Await before
+                    && decision instanceof Decision.Await now
+                    && !before.name().equals(now.name())) {
+                dropPredecessors();
+            }
+            awaited = decision;
+            enter(Phase.WAITING);
         } else {
-            giveUpAndRemove(NotAdmittedReason.BUSY, out);
+            giveUpAndRemove(NotAdmittedReason.BUSY);
         }
     }
 
-    private void onNodeSeen(NodeSeen seen, List<ContentionOutput> out) {
+    /**
+     * Reports that a node exists, and that the server watches it.
+     *
+     * @param revoked whether its data ask its owner to release it
+     */
+    public void nodeSeen(int ticket, long czxid, long owner, boolean revoked) {
         failures = 0;
-        Role role = commands.see(seen.ticket());
-        if (role == Role.PREDECESSOR) {
-            predecessorWatch.predecessorSeen(seen.owner() == session);
+        if (ticket == predecessorTicket) {
+            predecessorInSameSession = owner == session;
         }
-        if (role != Role.OWN) {
+        if (ticket != ownTicket) {
             return;
         }
-        if (phase == ContentionPhase.VERIFYING_NODE) {
-            adopt(seen, out);
-        } else if (!own.isSame(seen)) {
-            ownGone(NodeLossReason.NODE_REPLACED, out);
-        } else {
-            revocation.seen(seen);
-            if (phase == ContentionPhase.SUSPENDED) {
-                phase = ContentionPhase.HOLDING;
-                out.add(new ContentionOutput.HoldResumed());
+        ownWatchConfirmed = true;
+        if (phase == Phase.VERIFYING_NODE) {
+            if (own.canBe(czxid, owner, session)) {
+                own = own.seen(czxid, owner);
+                enter(Phase.RANKING);
+            } else {
+                restart();
             }
-            revocation.tell(phase, out);
+        } else if (czxid != own.czxid() || owner != own.owner()) {
+            ownGone(NodeLossReason.NODE_REPLACED);
+        } else {
+            revocationRequested |= revoked;
+            if (phase == Phase.SUSPENDED) {
+                phase = Phase.HOLDING;
+                commands.resumed();
+            }
+            reportRevocation();
         }
     }
 
-    private void adopt(NodeSeen seen, List<ContentionOutput> out) {
-        if (!own.canBe(seen, session)) {
-            restart(out);
+    /** Reports that a node does not exist, or that the watched node was deleted. There is no watch any more. */
+    public void nodeGone(int ticket) {
+        if (ticket == ownTicket) {
+            ownTicket = NONE;
+            ownGone(NodeLossReason.NODE_DELETED);
+        } else if (ticket == predecessorTicket) {
+            dropPredecessors();
+            if (up && isAdmittedWithoutList()) {
+                hold();
+            } else if (phase == Phase.WAITING && !stalled && listTicket != NONE) {
+                // the list was requested before this event, and its reply comes after it
+                phase = Phase.RANKING;
+            } else {
+                enter(Phase.RANKING);
+            }
+        } else if (ticket == secondPredecessorTicket) {
+            secondPredecessorTicket = NONE;
+            if (phase == Phase.WAITING && !stalled) {
+                listTicket = ++lastTicket;
+                commands.listLocally(listTicket);
+            }
+        }
+    }
+
+    /**
+     * Returns whether the end of the predecessor admits the participant without another list. A participant that has
+     * waited long must know by a watch that its own node exists.
+     */
+    private boolean isAdmittedWithoutList() {
+        boolean isNext = awaited instanceof Decision.Await await && await.last();
+        boolean ownWatched = ownTicket != NONE && ownWatchConfirmed;
+        return isNext && !predecessorInSameSession && (!watchesOwnNode || ownWatched);
+    }
+
+    /** Reports that the watched node or the watched children have changed. The watch has ended. */
+    public void changed(int ticket) {
+        if (ticket == ownTicket) {
+            ownTicket = NONE;
+        } else if (ticket == predecessorTicket) {
+            dropPredecessors();
+        } else {
+            secondPredecessorTicket = ticket == secondPredecessorTicket ? NONE : secondPredecessorTicket;
             return;
         }
-        own = own.seen(seen.czxid(), seen.owner());
-        enter(ContentionPhase.RANKING, out);
+        if (phase != Phase.RANKING) {
+            proceed();
+        }
     }
 
-    private void onNodeGone(int ticket, List<ContentionOutput> out) {
-        switch (commands.settle(ticket)) {
-            case OWN -> ownGone(NodeLossReason.NODE_DELETED, out);
-            case PREDECESSOR -> {
-                if (up && predecessorWatch.deletionAdmits(watchesOwnNode)) {
-                    hold(out);
-                } else if (phase == ContentionPhase.WAITING && !stalled && commands.isListing()) {
-                    phase =
-                            ContentionPhase
-                                    .RANKING; // the list was requested before this event, and its reply comes after it
-                    // after it
-                } else {
-                    enter(ContentionPhase.RANKING, out);
-                }
+    /** Reports that a request has failed. A conflict means that the node is missing; for a creation or a list, its parent. */
+    public void failed(int ticket, NodeFailure failure) {
+        if (ticket == createTicket) {
+            createTicket = NONE;
+            createFailed(failure);
+        } else if (ticket == listTicket) {
+            listTicket = NONE;
+            if (phase != Phase.CREATING) { // otherwise the reply of the creation decides
+                readFailed(failure, this::restart); // the own node was deleted with its parent
             }
-            case SECOND_PREDECESSOR -> {
-                if (phase == ContentionPhase.WAITING && !stalled) {
-                    predecessorWatch.secondPredecessorGone(out);
-                }
+        } else if (ticket == ownTicket) {
+            ownTicket = NONE;
+            readFailed(failure, () -> ownGone(NodeLossReason.NODE_DELETED));
+        } else if (ticket == predecessorTicket) {
+            dropPredecessors();
+            readFailed(failure, () -> enter(Phase.RANKING));
+        } else if (ticket == secondPredecessorTicket) {
+            secondPredecessorTicket = NONE; // this watch is optional
+        } else if (ticket == parentsOrDeleteTicket) {
+            parentsOrDeleteTicket = NONE;
+            if (phase == Phase.REMOVING && (failure == NodeFailure.CONFLICT || failure == NodeFailure.REFUSED)) {
+                finish();
+            } else if (failure == NodeFailure.REFUSED) {
+                giveUpAndFinish(NotAdmittedReason.REFUSED);
+            } else {
+                retryLater(); // also if other clients delete the parents as fast as this one creates them
             }
-            default -> {
-                // an event of an earlier watch
-            }
         }
     }
 
-    private void onChanged(int ticket, List<ContentionOutput> out) {
-        Role role = commands.roleOf(ticket);
-        if (role == Role.OWN || role == Role.PREDECESSOR) {
-            commands.settle(ticket);
-            if (phase != ContentionPhase.RANKING) {
-                proceed(out);
-            }
-        } else if (role == Role.SECOND_PREDECESSOR) {
-            commands.settle(ticket);
-        }
-    }
-
-    private void onRemoved(int ticket, List<ContentionOutput> out) {
-        if (phase == ContentionPhase.REMOVING && commands.roleOf(ticket) == Role.WORK) {
-            finish(out);
-        }
-    }
-
-    private void onFailed(int ticket, ContentionFailure failure, List<ContentionOutput> out) {
-        Role role = commands.settle(ticket);
-        boolean removing = phase == ContentionPhase.REMOVING;
-        if (role == Role.STALE
-                || role == Role.SECOND_PREDECESSOR
-                || (role == Role.LIST && phase == ContentionPhase.CREATING)) {
-            return; // the second predecessor is optional, and a list depends on the reply of the creation
-        }
-        if (role == Role.CREATE) {
-            createFailed(failure, out);
-        } else if (failure == ContentionFailure.OUTCOME_UNKNOWN || failure == ContentionFailure.TRANSIENT) {
-            retryLater(out);
-        } else if (role == Role.WORK && removing) {
-            finish(out);
-        } else if (failure == ContentionFailure.REFUSED) {
-            refused(role, out);
-        } else {
-            missing(role, out);
-        }
-    }
-
-    private void createFailed(ContentionFailure failure, List<ContentionOutput> out) {
-        commands.dropList();
+    private void createFailed(NodeFailure failure) {
+        listTicket = NONE;
         earlyNames = null;
-        if (failure == ContentionFailure.OUTCOME_UNKNOWN) {
-            enter(ContentionPhase.RESOLVING_CREATE, out);
+        if (failure == NodeFailure.OUTCOME_UNKNOWN) {
+            enter(Phase.RESOLVING_CREATE);
         } else if (abandoned) {
-            finish(out);
+            finish();
+        } else if (failure == NodeFailure.TRANSIENT) {
+            retryLater();
+        } else if (failure == NodeFailure.REFUSED) {
+            giveUpAndFinish(NotAdmittedReason.REFUSED);
+        } else if (own.replaced() != null) {
+            giveUpAndFinish(NotAdmittedReason.REPLACED_NODE_GONE);
         } else {
-            switch (failure) {
-                case OUTCOME_UNKNOWN, TRANSIENT -> retryLater(out);
-                case NODE_MISSING -> {
-                    if (own.replaced() == null) {
-                        enter(ContentionPhase.CREATING_PARENTS, out);
-                    } else {
-                        giveUpAndFinish(NotAdmittedReason.REPLACED_NODE_GONE, out);
-                    }
-                }
-                case REFUSED -> giveUpAndFinish(NotAdmittedReason.REFUSED, out);
+            enter(Phase.CREATING_PARENTS);
+        }
+    }
+
+    private void readFailed(NodeFailure failure, Runnable ifMissing) {
+        if (failure == NodeFailure.CONFLICT) {
+            ifMissing.run();
+        } else if (failure != NodeFailure.REFUSED) {
+            retryLater();
+        } else if (isAdmitted()) {
+            commands.lost(NodeLossReason.UNVERIFIABLE);
+            enter(Phase.REMOVING);
+        } else if (own.name() == null) {
+            giveUpAndFinish(NotAdmittedReason.REFUSED);
+        } else {
+            if (!abandoned) {
+                commands.gaveUp(NotAdmittedReason.REFUSED);
             }
+            enter(Phase.REMOVING);
         }
     }
 
-    private void missing(Role role, List<ContentionOutput> out) {
-        switch (role) {
-            case LIST -> restart(out); // the own node was deleted with its parent
-            case OWN -> ownGone(NodeLossReason.NODE_DELETED, out);
-            case PREDECESSOR -> enter(ContentionPhase.RANKING, out);
-            case CREATE, WORK, SECOND_PREDECESSOR, STALE -> retryLater(out);
-        }
-    }
+    // ---- requests
 
-    private void refused(Role role, List<ContentionOutput> out) {
-        if (role == Role.WORK) {
-            giveUpAndFinish(NotAdmittedReason.REFUSED, out);
-        } else if (phase == ContentionPhase.HOLDING || phase == ContentionPhase.SUSPENDED) {
-            out.add(new ContentionOutput.HoldLost(NodeLossReason.UNVERIFIABLE));
-            enter(ContentionPhase.REMOVING, out);
-        } else {
-            refusedWhileContending(out);
-        }
-    }
-
-    private void refusedWhileContending(List<ContentionOutput> out) {
-        if (!abandoned) {
-            out.add(new ContentionOutput.GaveUp(NotAdmittedReason.REFUSED));
-        }
-        if (own.name() == null) {
-            finish(out);
-        } else {
-            enter(ContentionPhase.REMOVING, out);
-        }
-    }
-
-    private void retryLater(List<ContentionOutput> out) {
-        stalled = true;
-        if (up) {
-            failures++;
-            commands.pause(failures, out);
-        }
-    }
-
-    private void onPauseOver(int ticket, List<ContentionOutput> out) {
-        if (commands.isPause(ticket) && stalled) {
-            proceed(out);
-        }
-    }
-
-    private void onLeaseExpiring(List<ContentionOutput> out) {
-        if (phase == ContentionPhase.HOLDING) {
-            suspend(out);
-            proceed(out);
-        }
-    }
-
-    private void onRuleChanged(List<ContentionOutput> out) {
-        if (phase == ContentionPhase.WAITING && !stalled) {
-            commands.dropAwaited();
-            enter(ContentionPhase.RANKING, out);
-        }
-    }
-
-    private void onOwnWatchDue(List<ContentionOutput> out) {
-        watchesOwnNode = true;
-        if ((phase == ContentionPhase.WAITING || phase == ContentionPhase.HOLDING) && !stalled) {
-            proceed(out);
-        }
-    }
-
-    private void onAbandon(NotAdmittedReason reason, List<ContentionOutput> out) {
-        if (abandoned || phase == ContentionPhase.REMOVING) {
-            return;
-        }
-        switch (phase) {
-            case IDLE, CREATING_PARENTS -> giveUpAndFinish(reason, out);
-            case CREATING, RESOLVING_CREATE -> {
-                if (phase == ContentionPhase.CREATING && !commands.isCreating()) {
-                    giveUpAndFinish(reason, out);
-                } else {
-                    abandoned = true;
-                    out.add(new ContentionOutput.GaveUp(reason));
-                }
-            }
-            case VERIFYING_NODE, RANKING, WAITING -> giveUpAndRemove(reason, out);
-            case HOLDING, SUSPENDED -> enter(ContentionPhase.REMOVING, out);
-            case REMOVING, DONE -> throw new IllegalStateException(toString());
-        }
-    }
-
-    private void enter(ContentionPhase next, List<ContentionOutput> out) {
+    private void enter(Phase next) {
         phase = next;
-        if (next == ContentionPhase.REMOVING && own.isUnproven()) {
-            finish(out);
+        if (next == Phase.REMOVING && own.isUnproven()) {
+            finish();
             return;
-        } else if (next == ContentionPhase.REMOVING) {
-            commands.dropWatches();
-            commands.dropList();
         }
-        proceed(out);
+        if (next == Phase.REMOVING) {
+            dropWatches();
+            listTicket = NONE;
+        }
+        proceed();
     }
 
-    /** Sends the command of the current phase, now or when the session is connected. */
-    private void proceed(List<ContentionOutput> out) {
-        commands.dropPause();
+    /** Sends the requests of the current phase, now or when the session is connected. */
+    private void proceed() {
+        pauseTicket = NONE;
         stalled = !up;
-        if (up) {
-            issue(out);
+        if (stalled) {
+            return;
         }
-    }
-
-    private void issue(List<ContentionOutput> out) {
         switch (phase) {
             case CREATING -> {
-                // the list follows at once: the server answers in order, so it contains the new node
-                commands.create(own, out);
-                commands.list(false, out);
+                createTicket = ++lastTicket;
+                commands.create(createTicket, own.prefix(), own.replaced());
+                list(false); // the server answers in order, so the list contains the new node
             }
-            case CREATING_PARENTS -> commands.createParents(out);
-            case RESOLVING_CREATE -> commands.list(true, out);
-            case RANKING -> commands.list(false, out);
-            case VERIFYING_NODE -> commands.watchOwn(own.knownName(), false, out);
-            case HOLDING -> {
+            case CREATING_PARENTS -> {
+                parentsOrDeleteTicket = ++lastTicket;
+                commands.createParents(parentsOrDeleteTicket);
+            }
+            case RESOLVING_CREATE -> list(true);
+            case VERIFYING_NODE -> watchOwn(false);
+            case RANKING -> list(false);
+            case WAITING, HOLDING -> {
+                // the own node first: the event of its end must come before that of the predecessor
                 if (watchesOwnNode) {
-                    commands.watchOwn(own.knownName(), false, out);
+                    watchOwn(false);
+                }
+                if (phase == Phase.WAITING) {
+                    watchPredecessors();
                 }
             }
-            case SUSPENDED -> commands.watchOwn(own.knownName(), true, out);
-            case WAITING -> predecessorWatch.watch(own.knownName(), watchesOwnNode, out);
-            case REMOVING -> commands.remove(own.knownName(), out);
+            case SUSPENDED -> watchOwn(true);
+            case REMOVING -> {
+                parentsOrDeleteTicket = ++lastTicket;
+                commands.delete(parentsOrDeleteTicket, own.knownName());
+            }
             case IDLE, DONE -> throw new IllegalStateException(toString());
         }
     }
 
-    private void hold(List<ContentionOutput> out) {
-        phase = ContentionPhase.HOLDING;
-        commands.dropList();
-        out.add(new ContentionOutput.Admitted(own.knownName(), own.czxid(), own.owner()));
-        if (up) {
-            proceed(out);
-            revocation.tell(phase, out);
-        } else {
-            suspend(out);
+    private void list(boolean sync) {
+        listTicket = ++lastTicket;
+        commands.list(listTicket, sync);
+    }
+
+    /** Watches the own node, unless the machine has asked for that. */
+    private void watchOwn(boolean sync) {
+        if (ownTicket == NONE) {
+            ownTicket = ++lastTicket;
+            ownWatchConfirmed = false;
+            commands.watchNode(ownTicket, own.knownName(), sync);
         }
     }
 
-    private void suspend(List<ContentionOutput> out) {
-        phase = ContentionPhase.SUSPENDED;
-        commands.dropWatches();
+    /** Sets the missing watches for what the participant waits for. */
+    private void watchPredecessors() {
+        Decision.Await await = awaited instanceof Decision.Await one ? one : null;
+        if (predecessorTicket == NONE) {
+            predecessorTicket = ++lastTicket;
+            predecessorInSameSession = false;
+            if (await == null) {
+                commands.watchChildren(predecessorTicket);
+            } else {
+                commands.watchNode(predecessorTicket, await.name(), false);
+            }
+        }
+        String second = await == null ? null : await.secondPredecessor();
+        if (second != null && secondPredecessorTicket == NONE) {
+            secondPredecessorTicket = ++lastTicket;
+            commands.watchNode(secondPredecessorTicket, second, false);
+        }
+    }
+
+    private void retryLater() {
         stalled = true;
-        out.add(new ContentionOutput.HoldSuspended());
-    }
-
-    private void ownGone(NodeLossReason reason, List<ContentionOutput> out) {
-        if (phase == ContentionPhase.HOLDING || phase == ContentionPhase.SUSPENDED) {
-            lose(reason, out);
-        } else {
-            restart(out);
+        if (up) {
+            pauseTicket = ++lastTicket;
+            commands.pause(pauseTicket, ++failures);
         }
     }
 
-    private void lose(NodeLossReason reason, List<ContentionOutput> out) {
-        out.add(new ContentionOutput.HoldLost(reason));
-        finish(out);
+    private void dropWatches() {
+        ownTicket = NONE;
+        dropPredecessors();
+    }
+
+    private void dropPredecessors() {
+        predecessorTicket = NONE;
+        secondPredecessorTicket = NONE;
+    }
+
+    // ---- changes of the phase
+
+    private boolean isAdmitted() {
+        return phase == Phase.HOLDING || phase == Phase.SUSPENDED;
+    }
+
+    private void hold() {
+        phase = Phase.HOLDING;
+        listTicket = NONE;
+        commands.admitted(own.knownName(), own.czxid(), own.owner());
+        if (up) {
+            proceed();
+            reportRevocation();
+        } else {
+            suspend();
+        }
+    }
+
+    /** Reports a request for revocation once, while the participant holds its node. */
+    private void reportRevocation() {
+        if (revocationRequested && !revocationReported && phase == Phase.HOLDING) {
+            revocationReported = true;
+            commands.revocationRequested();
+        }
+    }
+
+    private void suspend() {
+        phase = Phase.SUSPENDED;
+        dropWatches();
+        stalled = true;
+        commands.suspended();
+    }
+
+    private void ownGone(NodeLossReason reason) {
+        if (isAdmitted()) {
+            lose(reason);
+        } else {
+            restart();
+        }
+    }
+
+    private void lose(NodeLossReason reason) {
+        commands.lost(reason);
+        finish();
     }
 
     /** Starts again with a new id, so that the machine never takes a remaining old node for the new one. */
-    private void restart(List<ContentionOutput> out) {
+    private void restart() {
         if (abandoned || own.isTakenOver()) {
-            giveUpAndFinish(NotAdmittedReason.NOT_OURS, out);
+            giveUpAndFinish(NotAdmittedReason.NOT_OURS);
             return;
         }
         own = own.next();
         earlyNames = null;
-        predecessorWatch.forget();
-        revocation.forget();
-        commands.dropList();
-        commands.dropWatches();
-        enter(ContentionPhase.CREATING, out);
+        awaited = null;
+        revocationRequested = false;
+        listTicket = NONE;
+        dropWatches();
+        enter(Phase.CREATING);
     }
 
     /** Sends the removal first. Otherwise the next attempt of the caller could meet this node. */
-    private void giveUpAndRemove(NotAdmittedReason reason, List<ContentionOutput> out) {
+    private void giveUpAndRemove(NotAdmittedReason reason) {
         if (own.isUnproven()) {
-            giveUpAndFinish(reason, out);
+            giveUpAndFinish(reason);
             return;
         }
-        enter(ContentionPhase.REMOVING, out);
-        out.add(new ContentionOutput.GaveUp(reason));
+        enter(Phase.REMOVING);
+        commands.gaveUp(reason);
     }
 
-    private void giveUpAndFinish(NotAdmittedReason reason, List<ContentionOutput> out) {
+    private void giveUpAndFinish(NotAdmittedReason reason) {
         if (!abandoned) {
-            out.add(new ContentionOutput.GaveUp(reason));
+            commands.gaveUp(reason);
         }
-        finish(out);
+        finish();
     }
 
-    private void finish(List<ContentionOutput> out) {
-        phase = ContentionPhase.DONE;
+    /** Drops all tickets, so that later events do nothing. */
+    private void finish() {
+        phase = Phase.DONE;
         stalled = false;
-        out.add(new ContentionOutput.Finished());
+        createTicket = NONE;
+        listTicket = NONE;
+        parentsOrDeleteTicket = NONE;
+        dropWatches();
+        commands.finished();
     }
 
-    /** Returns the whole state in one line, for traces. */
+    /** Returns the state in one line, for traces. */
     @Override
     public String toString() {
         String flags = (stalled ? " stalled" : "")
                 + (up ? " up" : " down")
                 + (abandoned ? " abandoned" : "")
                 + (watchesOwnNode ? " watchesOwnNode" : "")
-                + (revocation.isAsked() ? " revoked" : "");
-        return phase + flags + " session=0x" + Long.toHexString(session) + " own=" + own + " awaited="
-                + predecessorWatch + " early=" + earlyNames + " tickets=" + commands + " failures=" + failures;
+                + (revocationRequested ? " revoked" : "");
+        List<Integer> tickets = List.of(createTicket, listTicket, ownTicket, predecessorTicket, secondPredecessorTicket, parentsOrDeleteTicket, pauseTicket);
+        return phase + flags + " session=0x" + Long.toHexString(session) + " own=" + own + " awaited=" + awaited
+                + " early=" + earlyNames + " tickets=" + tickets + " failures=" + failures;
     }
 }

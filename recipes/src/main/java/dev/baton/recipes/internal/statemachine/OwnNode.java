@@ -1,5 +1,6 @@
 package dev.baton.recipes.internal.statemachine;
 
+import java.util.Locale;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -14,22 +15,24 @@ import org.jspecify.annotations.Nullable;
  * @param name the name; null while it is unknown
  * @param czxid the zxid that created the node; 0 while it is unknown
  * @param owner the session that owns the node; 0 while it is unknown
- * @param replaced the node whose place it takes; null for a place from the server
+ * @param replaced the node of the same owner whose place and number it takes; null for a place from the server. The
+ *     ensemble creates the node only while that one exists
  */
-record OwnNode(
+public record OwnNode(
         @Nullable UUID id,
         String label,
         int generation,
         @Nullable String name,
         long czxid,
         long owner,
-        @Nullable ReplacedNode replaced) {
-    static OwnNode first(UUID id, String label, @Nullable ReplacedNode replaced) {
+        @Nullable String replaced) {
+    /** Returns the first node that a participation creates. */
+    public static OwnNode first(UUID id, String label, @Nullable String replaced) {
         return new OwnNode(id, label, 0, null, 0, 0, replaced);
     }
 
     /** Returns an existing node, which the session has from an earlier process. */
-    static OwnNode takenOver(String name, long czxid) {
+    public static OwnNode takenOver(String name, long czxid) {
         return new OwnNode(null, "", 0, name, czxid, 0, null);
     }
 
@@ -47,7 +50,7 @@ record OwnNode(
     String among(List<String> names) {
         String prefix = prefix();
         for (String child : names) {
-            if (child.startsWith(prefix) && SequenceNumber.of(child) != SequenceNumber.NONE) {
+            if (child.startsWith(prefix) && QueuePosition.sequenceOf(child) != QueuePosition.NO_SEQUENCE) {
                 return child;
             }
         }
@@ -57,8 +60,8 @@ record OwnNode(
     /**
      * Returns whether a node of this name can be this one: the session owns it, and a known creation zxid is the same.
      */
-    boolean canBe(ContentionInput.NodeSeen node, long session) {
-        return node.owner() == session && (!isTakenOver() || node.czxid() == czxid);
+    boolean canBe(long seenCzxid, long seenOwner, long session) {
+        return seenOwner == session && (!isTakenOver() || seenCzxid == czxid);
     }
 
     /** Returns the next node of the participation, with its own id. */
@@ -78,7 +81,12 @@ record OwnNode(
     String prefix() {
         UUID attempt = Objects.requireNonNull(id, "an existing node is never created");
         UUID unique = new UUID(attempt.getMostSignificantBits(), attempt.getLeastSignificantBits() + generation);
-        return "_c_" + unique + "-" + label + (replaced == null ? "" : replaced.number());
+        return "_c_" + unique + "-" + label + (replaced == null ? "" : numberOf(replaced));
+    }
+
+    /** Returns the number of a node in the format of the server. */
+    static String numberOf(String name) {
+        return String.format(Locale.ROOT, "%010d", QueuePosition.sequenceOf(name));
     }
 
     /** Returns the name of a node that exists. */
@@ -87,11 +95,6 @@ record OwnNode(
             throw new IllegalStateException("no node yet: " + this);
         }
         return name;
-    }
-
-    /** Returns whether a node that was read is this one. */
-    boolean isSame(ContentionInput.NodeSeen node) {
-        return node.czxid() == czxid && node.owner() == owner;
     }
 
     @Override

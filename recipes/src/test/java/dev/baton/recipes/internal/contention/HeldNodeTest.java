@@ -17,7 +17,7 @@ class HeldNodeTest {
     private final BatonClient client = mock(BatonClient.class);
     private final ContentionDriver driver = mock(ContentionDriver.class);
     private final HeldNode held =
-            new HeldNode(driver, "/lock/node", 1, new SessionLease(client, 1), Callbacks.withoutClient());
+            new HeldNode(driver, client, "/lock/node", 1, 1, Callbacks.withoutClient());
 
     @BeforeEach
     void listen() {

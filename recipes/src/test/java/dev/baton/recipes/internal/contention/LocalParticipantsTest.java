@@ -4,14 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.internal.statemachine.ContentionInput;
-import dev.baton.recipes.internal.statemachine.ContentionInput.NodeChanged;
-import dev.baton.recipes.internal.statemachine.ContentionInput.NodeDeleted;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class LocalParticipantsTest {
@@ -21,8 +17,12 @@ class LocalParticipantsTest {
     private static final String LAST = "_c_d-lock-0000000004";
 
     private final LocalParticipants participants = new LocalParticipants(Runnable::run);
-    private final List<ContentionInput> told = new ArrayList<>();
-    private final Consumer<ContentionInput> listener = told::add;
+    private final List<String> told = new ArrayList<>();
+    private final LocalParticipants.Follower listener = recordIn(told);
+
+    private static LocalParticipants.Follower recordIn(List<String> events) {
+        return (ticket, deleted) -> events.add((deleted ? "deleted " : "abandoned ") + ticket);
+    }
 
     private void standing(String... names) {
         for (String name : names) {
@@ -39,7 +39,7 @@ class LocalParticipantsTest {
         participants.removed(FIRST);
         participants.removed(FIRST);
 
-        assertThat(told).containsExactly(new NodeDeleted(7));
+        assertThat(told).containsExactly("deleted 7");
     }
 
     @Test
@@ -49,7 +49,7 @@ class LocalParticipantsTest {
 
         participants.abandoned(FIRST);
 
-        assertThat(told).containsExactly(new NodeChanged(7));
+        assertThat(told).containsExactly("abandoned 7");
         assertThat(participants.follow(FIRST, 8, listener)).isFalse();
     }
 
@@ -65,7 +65,7 @@ class LocalParticipantsTest {
         assertThat(told).isEmpty();
         loop.remove().run();
 
-        assertThat(told).containsExactly(new NodeDeleted(7));
+        assertThat(told).containsExactly("deleted 7");
     }
 
     /** As after each reconnection. */
@@ -77,21 +77,21 @@ class LocalParticipantsTest {
 
         participants.removed(FIRST);
 
-        assertThat(told).containsExactly(new NodeDeleted(8));
+        assertThat(told).containsExactly("deleted 8");
     }
 
     @Test
     void reportsNothingAfterUnfollow() {
         standing(FIRST);
         participants.follow(FIRST, 7, listener);
-        List<ContentionInput> other = new ArrayList<>();
-        participants.follow(FIRST, 9, other::add);
+        List<String> other = new ArrayList<>();
+        participants.follow(FIRST, 9, recordIn(other));
 
         participants.unfollow(FIRST, listener);
         participants.removed(FIRST);
 
         assertThat(told).isEmpty();
-        assertThat(other).containsExactly(new NodeDeleted(9));
+        assertThat(other).containsExactly("deleted 9");
     }
 
     @Test

@@ -7,15 +7,15 @@ import org.junit.jupiter.api.Test;
 class SequenceOverflowWarningTest {
     @Test
     void warnsOnceForEachPathWhenFourFifthsAreUsed() {
-        assertThat(SequenceOverflowWarning.see("/watched/a", "_c_x-lock-1717986911"))
+        assertThat(ContentionDriver.warnOfOverflow("/watched/a", "_c_x-lock-1717986911"))
                 .isFalse();
-        assertThat(SequenceOverflowWarning.see("/watched/a", "_c_x-lock-1717986912"))
+        assertThat(ContentionDriver.warnOfOverflow("/watched/a", "_c_x-lock-1717986912"))
                 .isTrue();
-        assertThat(SequenceOverflowWarning.see("/watched/a", "_c_x-lock-1717986913"))
+        assertThat(ContentionDriver.warnOfOverflow("/watched/a", "_c_x-lock-1717986913"))
                 .isFalse();
-        assertThat(SequenceOverflowWarning.see("/watched/b", "_c_x-lock--2147483648"))
+        assertThat(ContentionDriver.warnOfOverflow("/watched/b", "_c_x-lock--2147483648"))
                 .as("beyond the overflow")
                 .isTrue();
-        assertThat(SequenceOverflowWarning.see("/watched/c", "no number")).isFalse();
+        assertThat(ContentionDriver.warnOfOverflow("/watched/c", "no number")).isFalse();
     }
 }

@@ -12,7 +12,7 @@ final class Brief {
             return out.append('-');
         }
         int end = name.length();
-        if (SequenceNumber.of(name) == SequenceNumber.NONE) {
+        if (QueuePosition.sequenceOf(name) == QueuePosition.NO_SEQUENCE) {
             return name.length() < 40
                     ? out.append('x').append(name)
                     : out.append('p').append(name, 37, 39);
@@ -30,9 +30,9 @@ final class Brief {
         } else if (value instanceof ContentionOutput.CreateNode create) {
             add(create.prefix(), out.append('C').append(create.ticket()));
         } else if (value instanceof ContentionOutput.ListChildren list) {
-            out.append('L').append(list.ticket()).append(list.confirmed());
+            out.append('L').append(list.ticket()).append(list.sync());
         } else if (value instanceof ContentionOutput.WatchNode watch) {
-            add(watch.name(), out.append('W').append(watch.ticket()).append(watch.confirmed()));
+            add(watch.name(), out.append('W').append(watch.ticket()).append(watch.sync()));
         } else if (value instanceof ContentionOutput.RemoveNode remove) {
             add(remove.name(), out.append('R').append(remove.ticket()));
         } else if (value instanceof ContentionOutput.WatchChildren watch) {
@@ -49,6 +49,7 @@ final class Brief {
                     .append(seen.revoked() ? 'r' : '-');
         } else if (value instanceof AdmissionRule.Decision.Await await) {
             add(await.name(), out.append('a').append(await.last()));
+            add(await.secondPredecessor(), out);
         } else if (value instanceof AdmissionRule.Decision.AwaitChange) {
             out.append("a*");
         } else if (value instanceof OwnNode own) {

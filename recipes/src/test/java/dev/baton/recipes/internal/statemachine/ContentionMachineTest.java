@@ -2,6 +2,7 @@ package dev.baton.recipes.internal.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.recipes.internal.statemachine.ContentionOutput.ListLocally;
 import dev.baton.recipes.internal.statemachine.ContentionInput.Abandon;
 import dev.baton.recipes.internal.statemachine.ContentionInput.Created;
 import dev.baton.recipes.internal.statemachine.ContentionInput.Failed;
@@ -45,8 +46,9 @@ class ContentionMachineTest {
     private static final String BEFORE = "_c_x-lock-0000000002";
     private static final String LONG_BEFORE = "_c_x-lock-0000000001";
 
+    private final ContentionOutput.Recorder recorder = new ContentionOutput.Recorder();
     private final ContentionMachine participant =
-            new ContentionMachine(new UUID(7, 0), "lock-", AdmissionRule.MUTEX, true);
+            new ContentionMachine(recorder, OwnNode.first(new UUID(7, 0), "lock-", null), AdmissionRule.MUTEX, true);
 
     @Test
     void alone() {
@@ -96,7 +98,7 @@ class ContentionMachineTest {
     void theEndOfTheSecondPredecessorCausesAList() {
         waitBehind(LONG_BEFORE, BEFORE);
         tell(new NodeSeen(5, 11, 0xE));
-        assertThat(tell(new NodeDeleted(5))).containsExactly(new ListChildren(6, false, true));
+        assertThat(tell(new NodeDeleted(5))).containsExactly(new ListLocally(6));
         assertThat(tell(new Listed(6, List.of(BEFORE, OWN)))).isEmpty();
         assertThat(tell(new NodeDeleted(4))).containsExactly(new Admitted(OWN, 33, SESSION));
     }
@@ -109,7 +111,7 @@ class ContentionMachineTest {
         assertThat(tell(new Listed(2, List.of(LONG_BEFORE, BEFORE, OWN))))
                 .containsExactly(new WatchNode(3, BEFORE, false), new WatchNode(4, LONG_BEFORE, false));
         tell(new NodeSeen(3, 22, 0xF));
-        assertThat(tell(new NodeMissing(4))).containsExactly(new ListChildren(5, false, true));
+        assertThat(tell(new NodeMissing(4))).containsExactly(new ListLocally(5));
         tell(new Listed(5, List.of(BEFORE, OWN)));
         assertThat(tell(new NodeDeleted(3))).containsExactly(new Admitted(OWN, 33, SESSION));
         assertThat(tell(new OwnWatchDue())).containsExactly(new WatchNode(6, OWN, false));
@@ -120,7 +122,7 @@ class ContentionMachineTest {
     @Test
     void theEndOfThePredecessorDuringAListNeedsNoOtherList() {
         waitBehind(LONG_BEFORE, BEFORE);
-        assertThat(tell(new NodeDeleted(5))).containsExactly(new ListChildren(6, false, true));
+        assertThat(tell(new NodeDeleted(5))).containsExactly(new ListLocally(6));
         assertThat(tell(new NodeDeleted(4))).isEmpty();
         assertThat(tell(new Listed(6, List.of(OWN)))).containsExactly(new Admitted(OWN, 33, SESSION));
     }
@@ -140,7 +142,7 @@ class ContentionMachineTest {
         waitBehind(LONG_BEFORE, BEFORE);
         tell(new NodeDeleted(5));
         tell(new NodeDeleted(4));
-        assertThat(tell(new Failed(6, ContentionFailure.TRANSIENT))).containsExactly(new Pause(7, 1));
+        assertThat(tell(new Failed(6, NodeFailure.TRANSIENT))).containsExactly(new Pause(7, 1));
         assertThat(tell(new PauseOver(7))).containsExactly(new ListChildren(8, false));
         assertThat(tell(new Listed(8, List.of(OWN)))).containsExactly(new Admitted(OWN, 33, SESSION));
     }
@@ -148,7 +150,7 @@ class ContentionMachineTest {
     @Test
     void theWatchOnTheSecondPredecessorIsOptional() {
         waitBehind(LONG_BEFORE, BEFORE);
-        assertThat(tell(new Failed(5, ContentionFailure.REFUSED))).isEmpty();
+        assertThat(tell(new Failed(5, NodeFailure.REFUSED))).isEmpty();
         assertThat(tell(new NodeDeleted(4))).containsExactly(new ListChildren(6, false));
     }
 
@@ -164,8 +166,8 @@ class ContentionMachineTest {
     @Test
     void missingParentsAreCreated() {
         start();
-        assertThat(tell(new Failed(1, ContentionFailure.NODE_MISSING))).containsExactly(new CreateParents(3));
-        assertThat(tell(new Failed(2, ContentionFailure.NODE_MISSING))).isEmpty();
+        assertThat(tell(new Failed(1, NodeFailure.CONFLICT))).containsExactly(new CreateParents(3));
+        assertThat(tell(new Failed(2, NodeFailure.CONFLICT))).isEmpty();
         assertThat(tell(new ContentionInput.ParentsCreated(3)))
                 .containsExactly(new CreateNode(4, FIRST_ID, null), new ListChildren(5, false));
     }
@@ -175,7 +177,7 @@ class ContentionMachineTest {
     void aNodeOfUnknownCreationIsAdopted() {
         start();
         assertThat(tell(new SessionDown())).isEmpty();
-        assertThat(tell(new Failed(1, ContentionFailure.OUTCOME_UNKNOWN))).isEmpty();
+        assertThat(tell(new Failed(1, NodeFailure.OUTCOME_UNKNOWN))).isEmpty();
         assertThat(tell(new SessionUp(SESSION))).containsExactly(new ListChildren(3, true));
         assertThat(tell(new Listed(3, List.of(OWN)))).containsExactly(new WatchNode(4, OWN, false));
         assertThat(tell(new NodeSeen(4, 33, SESSION))).containsExactly(new ListChildren(5, false));
@@ -185,7 +187,7 @@ class ContentionMachineTest {
     @Test
     void aCreationThatNeverHappenedIsRepeatedUnderAnotherId() {
         start();
-        tell(new Failed(1, ContentionFailure.OUTCOME_UNKNOWN));
+        tell(new Failed(1, NodeFailure.OUTCOME_UNKNOWN));
         assertThat(tell(new Listed(3, List.of(BEFORE))))
                 .containsExactly(new CreateNode(4, SECOND_ID, null), new ListChildren(5, false));
     }
@@ -196,14 +198,14 @@ class ContentionMachineTest {
         start();
         assertThat(tell(new Abandon(NotAdmittedReason.TIMEOUT))).containsExactly(new GaveUp(NotAdmittedReason.TIMEOUT));
         assertThat(tell(new Created(1, OWN, 33, SESSION))).containsExactly(new RemoveNode(3, OWN));
-        assertThat(tell(new Failed(3, ContentionFailure.NODE_MISSING))).containsExactly(new Finished());
+        assertThat(tell(new Failed(3, NodeFailure.CONFLICT))).containsExactly(new Finished());
     }
 
     @Test
     void givingUpDuringAnUnknownCreationResolvesAndRemovesIt() {
         start();
         tell(new SessionDown());
-        tell(new Failed(1, ContentionFailure.OUTCOME_UNKNOWN));
+        tell(new Failed(1, NodeFailure.OUTCOME_UNKNOWN));
         assertThat(tell(new Abandon(NotAdmittedReason.TIMEOUT))).containsExactly(new GaveUp(NotAdmittedReason.TIMEOUT));
         assertThat(tell(new SessionUp(SESSION))).containsExactly(new ListChildren(3, true));
         assertThat(tell(new Listed(3, List.of(BEFORE, OWN)))).containsExactly(new RemoveNode(4, OWN));
@@ -217,9 +219,9 @@ class ContentionMachineTest {
         assertThat(tell(new Abandon(NotAdmittedReason.CANCELLED))).isEmpty();
         assertThat(tell(new SessionUp(SESSION))).containsExactly(new RemoveNode(4, OWN));
         tell(new SessionDown());
-        assertThat(tell(new Failed(4, ContentionFailure.OUTCOME_UNKNOWN))).isEmpty();
+        assertThat(tell(new Failed(4, NodeFailure.OUTCOME_UNKNOWN))).isEmpty();
         assertThat(tell(new SessionUp(SESSION))).containsExactly(new RemoveNode(5, OWN));
-        assertThat(tell(new Failed(5, ContentionFailure.TRANSIENT))).containsExactly(new Pause(6, 1));
+        assertThat(tell(new Failed(5, NodeFailure.TRANSIENT))).containsExactly(new Pause(6, 1));
         assertThat(tell(new PauseOver(6))).containsExactly(new RemoveNode(7, OWN));
         assertThat(tell(new Removed(7))).containsExactly(new Finished());
     }
@@ -265,7 +267,7 @@ class ContentionMachineTest {
     @Test
     void anAdoptedNodeOfAFormerSessionDoesNotCount() {
         start();
-        tell(new Failed(1, ContentionFailure.OUTCOME_UNKNOWN));
+        tell(new Failed(1, NodeFailure.OUTCOME_UNKNOWN));
         tell(new Listed(3, List.of(OWN)));
         assertThat(tell(new NodeSeen(4, 33, NEXT_SESSION)))
                 .containsExactly(new CreateNode(5, SECOND_ID, null), new ListChildren(6, false));
@@ -339,34 +341,34 @@ class ContentionMachineTest {
     void anEndingLeaseIsCheckedAfterASync() {
         hold();
         assertThat(tell(new LeaseExpiring())).containsExactly(new HoldSuspended(), new WatchNode(4, OWN, true));
-        assertThat(tell(new Failed(4, ContentionFailure.TRANSIENT))).containsExactly(new Pause(5, 1));
+        assertThat(tell(new Failed(4, NodeFailure.TRANSIENT))).containsExactly(new Pause(5, 1));
         assertThat(tell(new PauseOver(5))).containsExactly(new WatchNode(6, OWN, true));
         assertThat(tell(new NodeSeen(6, 33, SESSION))).containsExactly(new HoldResumed());
     }
 
     @Test
     void aParticipantThatDoesNotWaitEndsAtOnce() {
-        ContentionMachine impatient = new ContentionMachine(new UUID(7, 0), "lock-", AdmissionRule.MUTEX, false);
+        ContentionMachine impatient = new ContentionMachine(recorder, OwnNode.first(new UUID(7, 0), "lock-", null), AdmissionRule.MUTEX, false);
         List<ContentionOutput> out = new ArrayList<>();
-        impatient.step(new SessionUp(SESSION), out);
-        impatient.step(new Start(), out);
-        impatient.step(new Created(1, OWN, 33, SESSION), out);
+        out.addAll(recorder.tell(impatient, new SessionUp(SESSION)));
+        out.addAll(recorder.tell(impatient, new Start()));
+        out.addAll(recorder.tell(impatient, new Created(1, OWN, 33, SESSION)));
         out.clear();
-        impatient.step(new Listed(2, List.of(BEFORE, OWN)), out);
+        out.addAll(recorder.tell(impatient, new Listed(2, List.of(BEFORE, OWN))));
         assertThat(out).containsExactly(new RemoveNode(3, OWN), new GaveUp(NotAdmittedReason.BUSY));
     }
 
     @Test
     void aRejectionEndsTheParticipation() {
         start();
-        assertThat(tell(new Failed(1, ContentionFailure.REFUSED)))
+        assertThat(tell(new Failed(1, NodeFailure.REFUSED)))
                 .containsExactly(new GaveUp(NotAdmittedReason.REFUSED), new Finished());
     }
 
     @Test
     void aHolderWithoutReadAccessLosesItsNode() {
         hold();
-        assertThat(tell(new Failed(3, ContentionFailure.REFUSED)))
+        assertThat(tell(new Failed(3, NodeFailure.REFUSED)))
                 .containsExactly(new HoldLost(NodeLossReason.UNVERIFIABLE), new RemoveNode(4, OWN));
     }
 
@@ -452,30 +454,30 @@ class ContentionMachineTest {
 
     @Test
     void aPlaceIsTakenOverWhileItsNodeExists() {
-        ReplacedNode replaced = new ReplacedNode("_c_x-__WRIT__0000000002");
+        String replaced = "_c_x-__WRIT__0000000002";
         ContentionMachine reader =
-                new ContentionMachine(new UUID(7, 0), "__READ__", AdmissionRule.readerBehind(replaced), true, replaced);
+                new ContentionMachine(recorder, OwnNode.first(new UUID(7, 0), "__READ__", replaced), AdmissionRule.readerBehind(replaced), true);
         String name = "_c_00000000-0000-0007-0000-000000000000-__READ__0000000002";
         List<ContentionOutput> out = new ArrayList<>();
-        reader.step(new SessionUp(SESSION), out);
-        reader.step(new Start(), out);
+        out.addAll(recorder.tell(reader, new SessionUp(SESSION)));
+        out.addAll(recorder.tell(reader, new Start()));
         assertThat(out).containsExactly(new CreateNode(1, name, replaced), new ListChildren(2, false));
         out.clear();
-        reader.step(new Created(1, name, 33, SESSION), out);
-        reader.step(new Listed(2, List.of(replaced.name(), name, "_c_x-__WRIT__0000000003")), out);
+        out.addAll(recorder.tell(reader, new Created(1, name, 33, SESSION)));
+        out.addAll(recorder.tell(reader, new Listed(2, List.of(replaced, name, "_c_x-__WRIT__0000000003"))));
         assertThat(out).containsExactly(new Admitted(name, 33, SESSION));
     }
 
     @Test
     void aPlaceWhoseNodeHasGoneIsNotTakenOver() {
-        ReplacedNode replaced = new ReplacedNode("_c_x-__WRIT__0000000002");
+        String replaced = "_c_x-__WRIT__0000000002";
         ContentionMachine reader =
-                new ContentionMachine(new UUID(7, 0), "__READ__", AdmissionRule.readerBehind(replaced), true, replaced);
+                new ContentionMachine(recorder, OwnNode.first(new UUID(7, 0), "__READ__", replaced), AdmissionRule.readerBehind(replaced), true);
         List<ContentionOutput> out = new ArrayList<>();
-        reader.step(new SessionUp(SESSION), out);
-        reader.step(new Start(), out);
+        out.addAll(recorder.tell(reader, new SessionUp(SESSION)));
+        out.addAll(recorder.tell(reader, new Start()));
         out.clear();
-        reader.step(new Failed(1, ContentionFailure.NODE_MISSING), out);
+        out.addAll(recorder.tell(reader, new Failed(1, NodeFailure.CONFLICT)));
         assertThat(out).containsExactly(new GaveUp(NotAdmittedReason.REPLACED_NODE_GONE), new Finished());
     }
 
@@ -532,7 +534,7 @@ class ContentionMachineTest {
                 .containsExactly(new RemoveNode(3, OWN), new GaveUp(NotAdmittedReason.BUSY));
     }
 
-    private final ContentionMachine former = ContentionMachine.resuming(OWN, 33, AdmissionRule.MUTEX);
+    private final ContentionMachine former = new ContentionMachine(recorder, OwnNode.takenOver(OWN, 33), AdmissionRule.MUTEX, false);
 
     private List<ContentionOutput> takeOver() {
         former(new SessionUp(SESSION));
@@ -540,29 +542,27 @@ class ContentionMachineTest {
     }
 
     private List<ContentionOutput> former(ContentionInput input) {
-        List<ContentionOutput> outputs = new ArrayList<>();
-        former.step(input, outputs);
-        return outputs;
+        return recorder.tell(former, input);
     }
 
     @Test
     void aChangedRuleIsJudgedAgain() {
         int[] limit = {1};
         ContentionMachine waiter =
-                new ContentionMachine(new UUID(7, 0), "lock-", AdmissionRule.limited(() -> limit[0]), true);
+                new ContentionMachine(recorder, OwnNode.first(new UUID(7, 0), "lock-", null), AdmissionRule.limited(() -> limit[0]), true);
         List<ContentionOutput> out = new ArrayList<>();
-        waiter.step(new SessionUp(SESSION), out);
-        waiter.step(new Start(), out);
-        waiter.step(new Created(1, OWN, 33, SESSION), out);
+        out.addAll(recorder.tell(waiter, new SessionUp(SESSION)));
+        out.addAll(recorder.tell(waiter, new Start()));
+        out.addAll(recorder.tell(waiter, new Created(1, OWN, 33, SESSION)));
         out.clear();
-        waiter.step(new Listed(2, List.of(BEFORE, OWN)), out);
+        out.addAll(recorder.tell(waiter, new Listed(2, List.of(BEFORE, OWN))));
         assertThat(out).containsExactly(new ContentionOutput.WatchChildren(3));
-        waiter.step(new Listed(3, List.of(BEFORE, OWN)), out);
+        out.addAll(recorder.tell(waiter, new Listed(3, List.of(BEFORE, OWN))));
         limit[0] = 2;
         out.clear();
-        waiter.step(new ContentionInput.RuleChanged(), out);
+        out.addAll(recorder.tell(waiter, new ContentionInput.RuleChanged()));
         assertThat(out).containsExactly(new ListChildren(4, false));
-        waiter.step(new Listed(4, List.of(BEFORE, OWN)), out);
+        out.addAll(recorder.tell(waiter, new Listed(4, List.of(BEFORE, OWN))));
         assertThat(out).contains(new Admitted(OWN, 33, SESSION));
     }
 
@@ -607,8 +607,6 @@ class ContentionMachineTest {
     }
 
     private List<ContentionOutput> tell(ContentionInput input) {
-        List<ContentionOutput> out = new ArrayList<>();
-        participant.step(input, out);
-        return out;
+        return recorder.tell(participant, input);
     }
 }

@@ -6,14 +6,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
-import java.util.UUID;
 
 /** One participant of a {@link ContentionWorld}, its client, and the messages between client and server. */
 final class ContentionSide {
     private final ContentionWorld world;
     final int index;
-    final ContentionMachine participant;
+    private final ContentionOutput.Recorder recorder = new ContentionOutput.Recorder();
+    private final ContentionMachine participant;
     final Deque<ContentionOutput> requests = new ArrayDeque<>();
     final Deque<ContentionInput> answers = new ArrayDeque<>();
     final Deque<ContentionOutput> unanswered = new ArrayDeque<>();
@@ -33,14 +32,15 @@ final class ContentionSide {
     long token;
     ContentionInput lastTold;
 
-    ContentionSide(ContentionWorld world, int index, ContentionMachine participant) {
+    ContentionSide(ContentionWorld world, int index, OwnNode own, AdmissionRule rule, boolean waits) {
         this.world = world;
         this.index = index;
-        this.participant = participant;
+        this.participant = new ContentionMachine(recorder, own, rule, waits);
     }
 
     ContentionSide(ContentionWorld world, ContentionSide other) {
-        this(world, other.index, copyOf(other.participant));
+        this(world, other.index, null, null, false);
+        copyState(other.participant, participant);
         requests.addAll(other.requests);
         answers.addAll(other.answers);
         unanswered.addAll(other.unanswered);
@@ -79,59 +79,59 @@ final class ContentionSide {
 
     void tell(ContentionInput input) {
         lastTold = !world.repeats
-                        || input.kind() == ContentionInput.Kind.ABANDON
-                        || input.kind() == ContentionInput.Kind.START
-                        || input.kind().name().startsWith("SESSION")
+                        || input instanceof ContentionInput.Abandon
+                        || input instanceof ContentionInput.Start
+                        || input instanceof ContentionInput.OfSession
                 ? null
                 : input;
-        List<ContentionOutput> out = new ArrayList<>();
-        participant.step(input, out);
-        for (ContentionOutput output : out) {
+        for (ContentionOutput output : recorder.tell(participant, input)) {
             world.require(!finished, "output after the end: " + output);
             take(output);
         }
     }
 
     private void take(ContentionOutput output) {
-        switch (output.kind()) {
-            case CREATE_NODE, CREATE_PARENTS, LIST_CHILDREN, WATCH_NODE, WATCH_CHILDREN, REMOVE_NODE -> {
-                if (connected) {
-                    requests.add(output);
-                } else {
-                    fail(output);
-                }
-            }
-            case PAUSE -> pause = ((ContentionOutput.Pause) output).ticket();
-            case ADMITTED -> {
-                var admission = (ContentionOutput.Admitted) output;
-                world.require(!admitted && !gaveUp, "admitted twice or too late");
-                name = admission.name();
-                token = admission.czxid();
-                admitted = true;
-                holds = true;
-                kicked = !world.nodes.containsKey(name);
-                boolean exclusive = world.rules.kinds().get(index).exclusive();
-                world.require(
-                        kicked || token > (exclusive ? world.lastToken : world.lastExclusiveToken), "token order");
-                world.lastToken = Math.max(world.lastToken, token);
-                world.lastExclusiveToken =
-                        exclusive ? Math.max(world.lastExclusiveToken, token) : world.lastExclusiveToken;
-            }
-            case HOLD_SUSPENDED, HOLD_LOST -> holds = false;
-            case HOLD_RESUMED -> holds = true;
-            case REVOCATION_REQUESTED -> {
-                world.require(holds && !revocationAsked, "asked for twice, or for what is not held");
-                revocationAsked = true;
-            }
-            case GAVE_UP -> {
-                world.require(!admitted && !gaveUp, "gave up twice or too late");
-                gaveUp = true;
-            }
-            case FINISHED -> {
-                finished = true;
-                holds = false;
+        if (output instanceof ContentionOutput.Pause command) {
+            pause = command.ticket();
+        } else if (output instanceof ContentionOutput.Admitted admission) {
+            admit(admission);
+        } else if (output instanceof ContentionOutput.HoldSuspended || output instanceof ContentionOutput.HoldLost) {
+            holds = false;
+        } else if (output instanceof ContentionOutput.HoldResumed) {
+            holds = true;
+        } else if (output instanceof ContentionOutput.RevocationRequested) {
+            world.require(holds && !revocationAsked, "asked for twice, or for what is not held");
+            revocationAsked = true;
+        } else if (output instanceof ContentionOutput.GaveUp) {
+            world.require(!admitted && !gaveUp, "gave up twice or too late");
+            gaveUp = true;
+        } else if (output instanceof ContentionOutput.Finished) {
+            finished = true;
+            holds = false;
+        } else {
+            // the participants have different clients, so only the server knows the children
+            ContentionOutput request = output instanceof ContentionOutput.ListLocally list
+                    ? new ContentionOutput.ListChildren(list.ticket(), false)
+                    : output;
+            if (connected) {
+                requests.add(request);
+            } else {
+                fail(request);
             }
         }
+    }
+
+    private void admit(ContentionOutput.Admitted admission) {
+        world.require(!admitted && !gaveUp, "admitted twice or too late");
+        name = admission.name();
+        token = admission.czxid();
+        admitted = true;
+        holds = true;
+        kicked = !world.nodes.containsKey(name);
+        boolean exclusive = world.rules.kinds().get(index).exclusive();
+        world.require(kicked || token > (exclusive ? world.lastToken : world.lastExclusiveToken), "token order");
+        world.lastToken = Math.max(world.lastToken, token);
+        world.lastExclusiveToken = exclusive ? Math.max(world.lastExclusiveToken, token) : world.lastExclusiveToken;
     }
 
     void abandon() {
@@ -149,7 +149,7 @@ final class ContentionSide {
         requests.clear();
         // the client itself creates session inputs, so they survive the connection
         onTheWay.stream()
-                .filter(input -> input.kind().name().startsWith("SESSION"))
+                .filter(input -> input instanceof ContentionInput.OfSession)
                 .forEach(answers::add);
         answers.add(new ContentionInput.SessionDown());
         onTheWay.forEach(this::lostAnswer);
@@ -158,54 +158,60 @@ final class ContentionSide {
 
     /** The server has executed the request, and its reply is lost. */
     private void lostAnswer(ContentionInput input) {
-        switch (input.kind()) {
-            case CREATED -> unknown(((ContentionInput.Created) input).ticket());
-            case REMOVED -> unknown(((ContentionInput.Removed) input).ticket());
-            case PARENTS_CREATED -> unknown(((ContentionInput.ParentsCreated) input).ticket());
-            case FAILED -> unknown(((ContentionInput.Failed) input).ticket());
-            case LISTED -> repeat(((ContentionInput.Listed) input).ticket());
-            case NODE_SEEN -> repeat(((ContentionInput.NodeSeen) input).ticket());
-            case NODE_MISSING -> repeat(((ContentionInput.NodeMissing) input).ticket());
-            default -> {
-                // an event: the client keeps its own registration of the watch
-                if (input instanceof ContentionInput.NodeDeleted event) {
-                    world.watches.add(new ContentionWorld.Watch(index, event.ticket(), "(deleted)"));
-                } else if (input instanceof ContentionInput.ChildrenChanged event) {
-                    world.watches.add(new ContentionWorld.Watch(index, event.ticket(), ContentionWorld.CHILDREN));
-                    missed = -1;
-                } else if (input instanceof ContentionInput.NodeChanged event) {
-                    world.watches.add(new ContentionWorld.Watch(index, event.ticket(), "(deleted)"));
-                }
-            }
+        if (input instanceof ContentionInput.Created reply) {
+unknown(reply.ticket());
+} else if (input instanceof ContentionInput.Removed reply) {
+unknown(reply.ticket());
+} else if (input instanceof ContentionInput.ParentsCreated reply) {
+unknown(reply.ticket());
+} else if (input instanceof ContentionInput.Failed reply) {
+unknown(reply.ticket());
+} else if (input instanceof ContentionInput.Listed reply) {
+repeat(reply.ticket());
+} else if (input instanceof ContentionInput.NodeSeen reply) {
+repeat(reply.ticket());
+} else if (input instanceof ContentionInput.NodeMissing reply) {
+repeat(reply.ticket());
+} else if (input instanceof ContentionInput.NodeDeleted event) {
+            // the client keeps its own registration of the watch
+            world.watches.add(new ContentionWorld.Watch(index, event.ticket(), "(deleted)"));
+        } else if (input instanceof ContentionInput.ChildrenChanged event) {
+            world.watches.add(new ContentionWorld.Watch(index, event.ticket(), ContentionWorld.CHILDREN));
+            missed = -1;
+        } else if (input instanceof ContentionInput.NodeChanged event) {
+            world.watches.add(new ContentionWorld.Watch(index, event.ticket(), "(deleted)"));
         }
     }
 
     private void unknown(int ticket) {
-        answers.add(new ContentionInput.Failed(ticket, ContentionFailure.OUTCOME_UNKNOWN));
+        answers.add(new ContentionInput.Failed(ticket, NodeFailure.OUTCOME_UNKNOWN));
     }
 
     private void repeat(int ticket) {
-        answers.add(new ContentionInput.Failed(ticket, ContentionFailure.TRANSIENT));
+        answers.add(new ContentionInput.Failed(ticket, NodeFailure.TRANSIENT));
     }
 
     /** The connection breaks before the server executes the request. */
     private void fail(ContentionOutput request) {
-        switch (request.kind()) {
-            case CREATE_NODE -> unknown(((ContentionOutput.CreateNode) request).ticket());
-            case CREATE_PARENTS -> unknown(((ContentionOutput.CreateParents) request).ticket());
-            case REMOVE_NODE -> unknown(((ContentionOutput.RemoveNode) request).ticket());
-            default -> unanswered.add(request); // the client repeats a read
-        }
-    }
+        if (request instanceof ContentionOutput.CreateNode write) {
+unknown(write.ticket());
+} else if (request instanceof ContentionOutput.CreateParents write) {
+unknown(write.ticket());
+} else if (request instanceof ContentionOutput.RemoveNode write) {
+unknown(write.ticket());
+} else {
+unanswered.add(request); // the client repeats a read
+}
+}
 
     void lose() {
         long id = session;
         lostSession = id;
         session = 0;
         world.watches.removeIf(watch -> watch.contender() == index);
-        answers.removeIf(input -> input.kind() == ContentionInput.Kind.NODE_DELETED
-                || input.kind() == ContentionInput.Kind.NODE_CHANGED
-                || input.kind() == ContentionInput.Kind.CHILDREN_CHANGED);
+        answers.removeIf(input -> input instanceof ContentionInput.NodeDeleted
+                || input instanceof ContentionInput.NodeChanged
+                || input instanceof ContentionInput.ChildrenChanged);
         if (world.downgraded != null && world.downgrader == index) {
             // the reader has the same client and stops, too; its node goes with the session
             world.readerStopped = world.downgraded;
@@ -219,23 +225,12 @@ final class ContentionSide {
         tell(new ContentionInput.SessionLost(id));
     }
 
-    private static ContentionMachine copyOf(ContentionMachine original) {
+    /** All state of a machine is in its own fields, and their values are immutable. */
+    private static void copyState(ContentionMachine from, ContentionMachine to) {
         try {
-            ContentionMachine copy = new ContentionMachine(new UUID(0, 0), "", AdmissionRule.MUTEX, true);
-            PendingCommands commands = null;
             for (Field field : FIELDS) {
-                Object value = field.get(original);
-                if (value instanceof PendingCommands former) {
-                    commands = new PendingCommands(former);
-                    field.set(copy, commands);
-                } else if (value instanceof PredecessorWatch former) {
-                    // the loop has copied the commands before this field
-                    field.set(copy, new PredecessorWatch(former, Objects.requireNonNull(commands)));
-                } else {
-                    field.set(copy, value);
-                }
+                field.set(to, field.get(from));
             }
-            return copy;
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }
@@ -246,7 +241,7 @@ final class ContentionSide {
     private static List<Field> fields() {
         List<Field> fields = new ArrayList<>();
         for (Field field : ContentionMachine.class.getDeclaredFields()) {
-            if (!Modifier.isStatic(field.getModifiers())) {
+            if (!Modifier.isStatic(field.getModifiers()) && field.getType() != ContentionCommands.class) {
                 field.setAccessible(true);
                 fields.add(field);
             }
@@ -257,9 +252,7 @@ final class ContentionSide {
     void fingerprint(StringBuilder out) {
         try {
             for (Field field : FIELDS) {
-                if (!Modifier.isFinal(field.getModifiers())
-                        || field.getType() == PendingCommands.class
-                        || field.getType() == PredecessorWatch.class) {
+                if (!Modifier.isFinal(field.getModifiers())) {
                     Brief.add(field.get(participant), out);
                 }
             }

@@ -129,7 +129,7 @@ final class ContentionWorld {
         for (int i = 0; i < contenders; i++) {
             Kind kind = rules.kinds().get(i);
             sides[i] = new ContentionSide(
-                    this, i, new ContentionMachine(new UUID(i + 1, 0), kind.label(), kind.rule(), patient));
+                    this, i, OwnNode.first(new UUID(i + 1, 0), kind.label(), null), kind.rule(), patient);
             sides[i].session = ++lastSession;
             sides[i].tell(new ContentionInput.SessionUp(sides[i].session));
             sides[i].tell(new ContentionInput.Start());
@@ -280,7 +280,7 @@ final class ContentionWorld {
     }
 
     private void downgrade(ContentionSide side) {
-        downgraded = "_c_d-" + AdmissionRule.READER_LABEL + new ReplacedNode(side.name).number();
+        downgraded = "_c_d-" + AdmissionRule.READER_LABEL + OwnNode.numberOf(side.name);
         downgrader = side.index;
         nodes.put(downgraded, new Node(++zxid, side.session));
     }
@@ -324,11 +324,9 @@ final class ContentionWorld {
     // ---- the server
 
     private void serve(ContentionSide side, ContentionOutput request) {
-        switch (request.kind()) {
-            case CREATE_NODE -> {
-                var create = (ContentionOutput.CreateNode) request;
+        if (request instanceof ContentionOutput.CreateNode create) {
                 if (!parentExists) {
-                    side.answers.add(new ContentionInput.Failed(create.ticket(), ContentionFailure.NODE_MISSING));
+                    side.answers.add(new ContentionInput.Failed(create.ticket(), NodeFailure.CONFLICT));
                     return;
                 }
                 String number = Integer.toString(sequence++);
@@ -337,16 +335,15 @@ final class ContentionWorld {
                 childrenChanged();
                 side.answers.add(new ContentionInput.Created(create.ticket(), name, zxid, side.session));
             }
-            case CREATE_PARENTS -> {
+            else if (request instanceof ContentionOutput.CreateParents parents) {
                 parentExists = true;
                 side.answers.add(
-                        new ContentionInput.ParentsCreated(((ContentionOutput.CreateParents) request).ticket()));
+                        new ContentionInput.ParentsCreated(parents.ticket()));
             }
-            case LIST_CHILDREN ->
+            else if (request instanceof ContentionOutput.ListChildren list) {
                 side.answers.add(new ContentionInput.Listed(
-                        ((ContentionOutput.ListChildren) request).ticket(), List.copyOf(nodes.keySet())));
-            case WATCH_NODE -> {
-                var watch = (ContentionOutput.WatchNode) request;
+                        list.ticket(), List.copyOf(nodes.keySet())));
+            } else if (request instanceof ContentionOutput.WatchNode watch) {
                 Node node = nodes.get(watch.name());
                 if (node == null) {
                     side.answers.add(new ContentionInput.NodeMissing(watch.ticket()));
@@ -356,21 +353,21 @@ final class ContentionWorld {
                             watch.ticket(), node.czxid(), node.owner(), revokedNodes.contains(watch.name())));
                 }
             }
-            case WATCH_CHILDREN -> {
-                int ticket = ((ContentionOutput.WatchChildren) request).ticket();
+            else if (request instanceof ContentionOutput.WatchChildren watch) {
+                int ticket = watch.ticket();
                 watches.add(new Watch(side.index, ticket, CHILDREN));
                 side.answers.add(new ContentionInput.Listed(ticket, List.copyOf(nodes.keySet())));
             }
-            case REMOVE_NODE -> {
-                var remove = (ContentionOutput.RemoveNode) request;
+            else if (request instanceof ContentionOutput.RemoveNode remove) {
                 boolean there = nodes.containsKey(remove.name());
                 delete(remove.name());
                 side.answers.add(
                         there
                                 ? new ContentionInput.Removed(remove.ticket())
-                                : new ContentionInput.Failed(remove.ticket(), ContentionFailure.NODE_MISSING));
+                                : new ContentionInput.Failed(remove.ticket(), NodeFailure.CONFLICT));
             }
-            default -> throw new IllegalStateException("not a request: " + request);
+            else {
+throw new IllegalStateException("not a request: " + request);
         }
     }
 

@@ -21,7 +21,7 @@ class SequenceNumberTest {
         "-000000005, -5",
     })
     void readsTheNumberOfAServer(String name, long expected) {
-        assertThat(SequenceNumber.of(name)).isEqualTo(expected);
+        assertThat(QueuePosition.sequenceOf(name)).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -37,7 +37,7 @@ class SequenceNumberTest {
                 "lock-9999999999"
             })
     void leavesOtherNamesAlone(String name) {
-        assertThat(SequenceNumber.of(name)).isEqualTo(SequenceNumber.NONE);
+        assertThat(QueuePosition.sequenceOf(name)).isEqualTo(QueuePosition.NO_SEQUENCE);
     }
 
     @ParameterizedTest
@@ -49,13 +49,13 @@ class SequenceNumberTest {
         "leases, false"
     })
     void recognisesTheEndOfTheRange(String name, boolean late) {
-        assertThat(SequenceNumber.isLate(SequenceNumber.of(name))).isEqualTo(late);
+        assertThat(QueuePosition.isLateInRange(name)).isEqualTo(late);
     }
 
     @ParameterizedTest
     @CsvSource({"1, 2", "2147483647, -2147483648", "-1, 0", "2147483000, -2147483000"})
     void orderGoesOnOverTheOverflow(long earlier, long later) {
-        assertThat(SequenceNumber.distance(earlier, later)).isPositive();
-        assertThat(SequenceNumber.distance(later, earlier)).isNegative();
+        assertThat(QueuePosition.distance(earlier, later)).isPositive();
+        assertThat(QueuePosition.distance(later, earlier)).isNegative();
     }
 }
