@@ -31,9 +31,6 @@ import java.util.concurrent.CompletableFuture;
  * <p>The znodes are those of Curator's {@code InterProcessReadWriteLock}, so clients of both kinds exclude each other.
  * Below the lock's path each participant has an ephemeral znode, {@code _c_<uuid>-__READ__<number>} or
  * {@code _c_<uuid>-__WRIT__<number>}.
- *
- * <p>With {@link LockOptions#withLockDelay} the lock stays closed for a time after the loss of a writer, for readers
- * and writers.
  */
 public final class DistributedReadWriteLock {
     private final BatonClient client;
@@ -115,7 +112,7 @@ public final class DistributedReadWriteLock {
                         path, AdmissionRule.READER_LABEL, AdmissionRule.readerBehind(name), true, timeout)
                 .withReplaced(name)
                 .withData(options.ownerForCurrentThread()::encode);
-        CompletableFuture<LockHandle> reader = Acquisition.waiting(client, monitor, spec, options);
+        CompletableFuture<LockHandle> reader = Acquisition.lock(monitor, spec, options);
         reader.thenRun(writer::release);
         return reader;
     }
@@ -203,7 +200,7 @@ public final class DistributedReadWriteLock {
         }
 
         private CompletableFuture<LockHandle> contend(Duration timeout) {
-            return Acquisition.lock(monitor, contentionSpec(true, timeout), options, this == readers);
+            return Acquisition.lock(monitor, contentionSpec(true, timeout), options);
         }
 
         @Override
@@ -215,7 +212,7 @@ public final class DistributedReadWriteLock {
 
         private CompletableFuture<Optional<LockHandle>> tryOnce() {
             ContentionSpec spec = contentionSpec(false, client.sessionTimeout());
-            return Acquisition.tryLock(monitor, spec, options, this == readers);
+            return Acquisition.tryLock(monitor, spec, options);
         }
 
         private ContentionSpec contentionSpec(boolean waits, Duration timeout) {
