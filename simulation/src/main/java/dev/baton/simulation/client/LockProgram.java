@@ -1,13 +1,12 @@
 package dev.baton.simulation.client;
 
-import java.util.function.Consumer;
-import dev.baton.recipes.internal.statemachine.NodeLossReason;
-import dev.baton.recipes.internal.statemachine.OwnNode;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.ContentionMachine;
+import dev.baton.recipes.internal.statemachine.NodeLossReason;
 import dev.baton.recipes.internal.statemachine.NotAdmittedReason;
+import dev.baton.recipes.internal.statemachine.OwnNode;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
@@ -15,6 +14,7 @@ import dev.baton.simulation.context.ViolationError;
 import dev.baton.wire.op.Sync;
 import java.util.ArrayDeque;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,12 +74,13 @@ public final class LockProgram implements Program {
     @Override
     public void onState(ConnectionStateChange change) {
         boolean toldLater = stepping;
-        tell(switch (change.current()) {
- case CONNECTED -> participant -> participant.sessionUp(change.newSessionId());
- case CONNECTING, SUSPENDED, READ_ONLY -> ContentionMachine::sessionDown;
- case LOST -> participant -> participant.sessionLost(change.oldSessionId());
- case AUTH_FAILED, CLOSED -> ContentionMachine::clientClosed;
- });
+        tell(
+                switch (change.current()) {
+                    case CONNECTED -> participant -> participant.sessionUp(change.newSessionId());
+                    case CONNECTING, SUSPENDED, READ_ONLY -> ContentionMachine::sessionDown;
+                    case LOST -> participant -> participant.sessionLost(change.oldSessionId());
+                    case AUTH_FAILED, CLOSED -> ContentionMachine::clientClosed;
+                });
         ViolationError.unless(
                 toldLater
                         || change.current() != ConnectionState.LOST

@@ -1,8 +1,5 @@
 package dev.baton.simulation.client;
 
-import dev.baton.recipes.internal.statemachine.NodeFailure;
-import dev.baton.recipes.internal.statemachine.ContentionMachine;
-import dev.baton.recipes.internal.statemachine.ContentionCommands;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.AuthFailedException;
 import dev.baton.client.error.BatonException;
@@ -14,6 +11,9 @@ import dev.baton.client.session.WatchUpdate;
 import dev.baton.data.Acl;
 import dev.baton.data.CreateMode;
 import dev.baton.data.WatchEventType;
+import dev.baton.recipes.internal.statemachine.ContentionCommands;
+import dev.baton.recipes.internal.statemachine.ContentionMachine;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.wire.op.Create2;
 import dev.baton.wire.op.Delete;
 import dev.baton.wire.op.GetChildren;
@@ -73,15 +73,14 @@ abstract class SimContentionRequestSender implements ContentionCommands {
 
     @Override
     public void listLocally(int ticket) {
- list(ticket, false);
-}
+        list(ticket, false);
+    }
 
-@Override
-public void list(int ticket, boolean sync) {
+    @Override
+    public void list(int ticket, boolean sync) {
         BatonException[] syncError = syncIf(sync);
         ReplyCallback listed = answer(
-                ticket,
-                response -> machine -> machine.listed(ticket, ((GetChildren.Response) response).children()));
+                ticket, response -> machine -> machine.listed(ticket, ((GetChildren.Response) response).children()));
         client.submit(
                 new GetChildren.Request(parent, false),
                 parent,
@@ -94,12 +93,10 @@ public void list(int ticket, boolean sync) {
                 new GetChildren.Request(parent, true),
                 parent,
                 WatchUpdate.register(
-                        WatchUpdate.Kind.CHILDREN,
-                        event -> answers.accept(machine -> machine.changed(ticket))),
+                        WatchUpdate.Kind.CHILDREN, event -> answers.accept(machine -> machine.changed(ticket))),
                 answer(
                         ticket,
-                        response -> machine -> machine.listed(
-                                ticket, ((GetChildren.Response) response).children())));
+                        response -> machine -> machine.listed(ticket, ((GetChildren.Response) response).children())));
     }
 
     @Override
@@ -108,8 +105,8 @@ public void list(int ticket, boolean sync) {
         BatonException[] syncError = syncIf(sync);
         ReplyCallback seen = answer(ticket, response -> {
             GetData.Response node = (GetData.Response) response;
-            return machine -> machine.nodeSeen(
-                    ticket, node.stat().czxid(), node.stat().ephemeralOwner(), false);
+            return machine ->
+                    machine.nodeSeen(ticket, node.stat().czxid(), node.stat().ephemeralOwner(), false);
         });
         client.submit(
                 new GetData.Request(path, true),

@@ -1,39 +1,39 @@
 package dev.baton.recipes.internal.contention;
 
-import java.util.function.Consumer;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.HashSet;
-import java.util.Set;
-import dev.baton.data.WatcherType;
-import dev.baton.data.WatchEventType;
-import dev.baton.data.CreateMode;
-import dev.baton.client.event.Watcher;
-import dev.baton.client.event.WatchedEvent;
-import dev.baton.client.error.NoNodeException;
-import dev.baton.client.ReadOptions;
-import dev.baton.client.NodeData;
-import dev.baton.client.NodeChildren;
-import dev.baton.client.CreateResult;
-import dev.baton.client.CreateOptions;
-import dev.baton.recipes.internal.node.SerialExecutor;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.QueuePosition;
-import dev.baton.recipes.internal.statemachine.OwnNode;
-import dev.baton.recipes.internal.statemachine.NodeFailure;
-import dev.baton.recipes.internal.statemachine.ContentionCommands;
-import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.CreateResult;
+import dev.baton.client.NodeChildren;
+import dev.baton.client.NodeData;
+import dev.baton.client.ReadOptions;
+import dev.baton.client.error.NoNodeException;
+import dev.baton.client.event.WatchedEvent;
+import dev.baton.client.event.Watcher;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.data.CreateMode;
+import dev.baton.data.WatchEventType;
+import dev.baton.data.WatcherType;
 import dev.baton.recipes.internal.node.RecipeTimer;
+import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.node.SerialExecutor;
+import dev.baton.recipes.internal.statemachine.AdmissionRule;
+import dev.baton.recipes.internal.statemachine.ContentionCommands;
 import dev.baton.recipes.internal.statemachine.ContentionMachine;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.recipes.internal.statemachine.NodeLossReason;
 import dev.baton.recipes.internal.statemachine.NotAdmittedReason;
+import dev.baton.recipes.internal.statemachine.OwnNode;
+import dev.baton.recipes.internal.statemachine.QueuePosition;
 import dev.baton.wire.path.ZnodePath;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -272,7 +272,8 @@ public final class ContentionDriver {
                     ownName = name;
                     monitor.participants().appeared(name);
                 }
-                machine.created(ticket, name, created.stat().czxid(), created.stat().ephemeralOwner());
+                machine.created(
+                        ticket, name, created.stat().czxid(), created.stat().ephemeralOwner());
             });
         }
 
@@ -331,11 +332,15 @@ public final class ContentionDriver {
             Watch watch = new Watch(ContentionDriver.this, ticket, path, WatcherType.DATA);
             // getData instead of exists, which would leave a watch on a missing node
             CompletableFuture<NodeData> request = RecipeUtils.afterSync(
-                    sync, client, parent, () -> watch.setBy(client.getDataAsync(path, ReadOptions.DEFAULT.withWatcher(watch))));
+                    sync,
+                    client,
+                    parent,
+                    () -> watch.setBy(client.getDataAsync(path, ReadOptions.DEFAULT.withWatcher(watch))));
             request.whenComplete((node, error) -> tell(participant -> {
                 if (error == null) {
                     boolean revoked = ParticipantInspector.isAsked(node.data());
-                    participant.nodeSeen(ticket, node.stat().czxid(), node.stat().ephemeralOwner(), revoked);
+                    participant.nodeSeen(
+                            ticket, node.stat().czxid(), node.stat().ephemeralOwner(), revoked);
                 } else if (RecipeUtils.unwrapped(error) instanceof NoNodeException) {
                     participant.nodeGone(ticket);
                 } else {
@@ -351,21 +356,22 @@ public final class ContentionDriver {
 
         @Override
         public void delete(int ticket, String name) {
-            client.deleteAsync(ZnodePath.child(parent, name)).whenComplete((nothing, error) -> tell(participant -> {
-                if (error == null || error instanceof NoNodeException) {
-                    monitor.participants().removed(name);
-                    participant.done(ticket);
-                    return;
-                }
-                if (RecipeUtils.failureOf(error) == NodeFailure.REFUSED && !RecipeUtils.isFinal(error)) {
-                    LOG.warn(
-                            "cannot delete the participant's node, it stays until the session ends path={} node={}",
-                            parent,
-                            name,
-                            error);
-                }
-                failed(ticket, error);
-            }));
+            client.deleteAsync(ZnodePath.child(parent, name))
+                    .whenComplete((nothing, error) -> tell(participant -> {
+                        if (error == null || error instanceof NoNodeException) {
+                            monitor.participants().removed(name);
+                            participant.done(ticket);
+                            return;
+                        }
+                        if (RecipeUtils.failureOf(error) == NodeFailure.REFUSED && !RecipeUtils.isFinal(error)) {
+                            LOG.warn(
+                                    "cannot delete the participant's node, it stays until the session ends path={} node={}",
+                                    parent,
+                                    name,
+                                    error);
+                        }
+                        failed(ticket, error);
+                    }));
         }
 
         private <T> void onReply(int ticket, CompletableFuture<T> request, Consumer<T> success) {
@@ -387,7 +393,8 @@ public final class ContentionDriver {
             }
             // for the machine, only a missing node is a conflict
             NodeFailure failure = RecipeUtils.failureOf(error);
-            if (failure == NodeFailure.REFUSED || (failure == NodeFailure.CONFLICT && !(error instanceof NoNodeException))) {
+            if (failure == NodeFailure.REFUSED
+                    || (failure == NodeFailure.CONFLICT && !(error instanceof NoNodeException))) {
                 refusal = error;
                 failure = NodeFailure.REFUSED;
             }

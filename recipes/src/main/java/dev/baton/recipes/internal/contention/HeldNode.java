@@ -1,9 +1,9 @@
 package dev.baton.recipes.internal.contention;
 
-import dev.baton.client.internal.ClientHooks;
-import dev.baton.client.event.ConnectionState;
 import dev.baton.client.BatonClient;
+import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.OrderedNotifier;
 import dev.baton.recipes.internal.statemachine.NodeLossReason;
@@ -36,7 +36,13 @@ public final class HeldNode {
     /** Changed only under the monitor. */
     private volatile State state = State.HELD;
 
-    HeldNode(ContentionDriver driver, BatonClient client, String path, long fencingToken, long sessionId, Callbacks callbacks) {
+    HeldNode(
+            ContentionDriver driver,
+            BatonClient client,
+            String path,
+            long fencingToken,
+            long sessionId,
+            Callbacks callbacks) {
         this.driver = driver;
         this.client = client;
         this.path = path;
@@ -168,7 +174,8 @@ public final class HeldNode {
 
     /** Returns whether the session lease is sufficient for an admission: at least a sixth of the session timeout. */
     boolean isFresh() {
-        return client.state() == ConnectionState.CONNECTED && leaseNanos() >= client.sessionTimeout().toNanos() / 6;
+        return client.state() == ConnectionState.CONNECTED
+                && leaseNanos() >= client.sessionTimeout().toNanos() / 6;
     }
 
     /** Returns whether the participant must be suspended because its session lease is about to end. */

@@ -1,20 +1,20 @@
 package dev.baton.recipes.internal.contention;
 
-import java.util.function.Consumer;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.SessionEvents;
-import dev.baton.recipes.internal.statemachine.ContentionMachine;
 import dev.baton.client.BatonClient;
 import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.RecipeTimer;
+import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.statemachine.ContentionMachine;
+import dev.baton.recipes.internal.statemachine.SessionEvents;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ScheduledFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,5 @@
 package dev.baton.recipes.internal.node;
 
-import java.util.function.Function;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
 import dev.baton.client.ReadOptions;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 
 /**
@@ -87,14 +87,17 @@ public final class NodeWatch {
 
     /** Does the same for the children of a znode. */
     static CompletableFuture<NodeSnapshot> readChildrenAsync(BatonClient client, String path, boolean sync) {
-        return snapshot(RecipeUtils.afterSync(sync, client, path, () -> client.getChildrenAsync(path)), list -> NodeSnapshot.of(list.stat(), null, list.names()));
+        return snapshot(
+                RecipeUtils.afterSync(sync, client, path, () -> client.getChildrenAsync(path)),
+                list -> NodeSnapshot.of(list.stat(), null, list.names()));
     }
 
     private static NodeSnapshot of(NodeData node) {
         return NodeSnapshot.of(node.stat(), node.data(), List.of());
     }
 
-    private static <T> CompletableFuture<NodeSnapshot> snapshot(CompletableFuture<T> read, Function<T, NodeSnapshot> snapshotOf) {
+    private static <T> CompletableFuture<NodeSnapshot> snapshot(
+            CompletableFuture<T> read, Function<T, NodeSnapshot> snapshotOf) {
         CompletableFuture<NodeSnapshot> result = new CompletableFuture<>();
         read.whenComplete((reply, error) -> {
             if (error == null) {

@@ -113,7 +113,9 @@ public interface AdmissionRule {
         boolean onlyReaders = true;
         for (String name : inOrder) {
             onlyReaders &= name.contains(READER_LABEL) || name.contains(FOREIGN_READER_LABEL);
-            if (count > 0 && !onlyReaders && QueuePosition.sequenceOf(name) != QueuePosition.sequenceOf(inOrder.get(0))) {
+            if (count > 0
+                    && !onlyReaders
+                    && QueuePosition.sequenceOf(name) != QueuePosition.sequenceOf(inOrder.get(0))) {
                 break;
             }
             count++;

@@ -694,7 +694,14 @@ public final class ContentionMachine implements SessionEvents {
                 + (abandoned ? " abandoned" : "")
                 + (watchesOwnNode ? " watchesOwnNode" : "")
                 + (revocationRequested ? " revoked" : "");
-        List<Integer> tickets = List.of(createTicket, listTicket, ownTicket, predecessorTicket, secondPredecessorTicket, parentsOrDeleteTicket, pauseTicket);
+        List<Integer> tickets = List.of(
+                createTicket,
+                listTicket,
+                ownTicket,
+                predecessorTicket,
+                secondPredecessorTicket,
+                parentsOrDeleteTicket,
+                pauseTicket);
         return phase + flags + " session=0x" + Long.toHexString(session) + " own=" + own + " awaited=" + awaited
                 + " early=" + earlyNames + " tickets=" + tickets + " failures=" + failures;
     }

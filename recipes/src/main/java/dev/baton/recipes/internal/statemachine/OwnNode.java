@@ -1,7 +1,7 @@
 package dev.baton.recipes.internal.statemachine;
 
-import java.util.Locale;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

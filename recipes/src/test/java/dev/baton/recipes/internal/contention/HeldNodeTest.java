@@ -16,8 +16,7 @@ class HeldNodeTest {
     private final List<String> order = new ArrayList<>();
     private final BatonClient client = mock(BatonClient.class);
     private final ContentionDriver driver = mock(ContentionDriver.class);
-    private final HeldNode held =
-            new HeldNode(driver, client, "/lock/node", 1, 1, Callbacks.withoutClient());
+    private final HeldNode held = new HeldNode(driver, client, "/lock/node", 1, 1, Callbacks.withoutClient());
 
     @BeforeEach
     void listen() {

@@ -2,7 +2,6 @@ package dev.baton.recipes.internal.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.recipes.internal.statemachine.ContentionOutput.ListLocally;
 import dev.baton.recipes.internal.statemachine.ContentionInput.Abandon;
 import dev.baton.recipes.internal.statemachine.ContentionInput.Created;
 import dev.baton.recipes.internal.statemachine.ContentionInput.Failed;
@@ -27,6 +26,7 @@ import dev.baton.recipes.internal.statemachine.ContentionOutput.HoldLost;
 import dev.baton.recipes.internal.statemachine.ContentionOutput.HoldResumed;
 import dev.baton.recipes.internal.statemachine.ContentionOutput.HoldSuspended;
 import dev.baton.recipes.internal.statemachine.ContentionOutput.ListChildren;
+import dev.baton.recipes.internal.statemachine.ContentionOutput.ListLocally;
 import dev.baton.recipes.internal.statemachine.ContentionOutput.Pause;
 import dev.baton.recipes.internal.statemachine.ContentionOutput.RemoveNode;
 import dev.baton.recipes.internal.statemachine.ContentionOutput.RevocationRequested;
@@ -348,7 +348,8 @@ class ContentionMachineTest {
 
     @Test
     void aParticipantThatDoesNotWaitEndsAtOnce() {
-        ContentionMachine impatient = new ContentionMachine(recorder, OwnNode.first(new UUID(7, 0), "lock-", null), AdmissionRule.MUTEX, false);
+        ContentionMachine impatient = new ContentionMachine(
+                recorder, OwnNode.first(new UUID(7, 0), "lock-", null), AdmissionRule.MUTEX, false);
         List<ContentionOutput> out = new ArrayList<>();
         out.addAll(recorder.tell(impatient, new SessionUp(SESSION)));
         out.addAll(recorder.tell(impatient, new Start()));
@@ -455,8 +456,11 @@ class ContentionMachineTest {
     @Test
     void aPlaceIsTakenOverWhileItsNodeExists() {
         String replaced = "_c_x-__WRIT__0000000002";
-        ContentionMachine reader =
-                new ContentionMachine(recorder, OwnNode.first(new UUID(7, 0), "__READ__", replaced), AdmissionRule.readerBehind(replaced), true);
+        ContentionMachine reader = new ContentionMachine(
+                recorder,
+                OwnNode.first(new UUID(7, 0), "__READ__", replaced),
+                AdmissionRule.readerBehind(replaced),
+                true);
         String name = "_c_00000000-0000-0007-0000-000000000000-__READ__0000000002";
         List<ContentionOutput> out = new ArrayList<>();
         out.addAll(recorder.tell(reader, new SessionUp(SESSION)));
@@ -471,8 +475,11 @@ class ContentionMachineTest {
     @Test
     void aPlaceWhoseNodeHasGoneIsNotTakenOver() {
         String replaced = "_c_x-__WRIT__0000000002";
-        ContentionMachine reader =
-                new ContentionMachine(recorder, OwnNode.first(new UUID(7, 0), "__READ__", replaced), AdmissionRule.readerBehind(replaced), true);
+        ContentionMachine reader = new ContentionMachine(
+                recorder,
+                OwnNode.first(new UUID(7, 0), "__READ__", replaced),
+                AdmissionRule.readerBehind(replaced),
+                true);
         List<ContentionOutput> out = new ArrayList<>();
         out.addAll(recorder.tell(reader, new SessionUp(SESSION)));
         out.addAll(recorder.tell(reader, new Start()));
@@ -534,7 +541,8 @@ class ContentionMachineTest {
                 .containsExactly(new RemoveNode(3, OWN), new GaveUp(NotAdmittedReason.BUSY));
     }
 
-    private final ContentionMachine former = new ContentionMachine(recorder, OwnNode.takenOver(OWN, 33), AdmissionRule.MUTEX, false);
+    private final ContentionMachine former =
+            new ContentionMachine(recorder, OwnNode.takenOver(OWN, 33), AdmissionRule.MUTEX, false);
 
     private List<ContentionOutput> takeOver() {
         former(new SessionUp(SESSION));
@@ -548,8 +556,8 @@ class ContentionMachineTest {
     @Test
     void aChangedRuleIsJudgedAgain() {
         int[] limit = {1};
-        ContentionMachine waiter =
-                new ContentionMachine(recorder, OwnNode.first(new UUID(7, 0), "lock-", null), AdmissionRule.limited(() -> limit[0]), true);
+        ContentionMachine waiter = new ContentionMachine(
+                recorder, OwnNode.first(new UUID(7, 0), "lock-", null), AdmissionRule.limited(() -> limit[0]), true);
         List<ContentionOutput> out = new ArrayList<>();
         out.addAll(recorder.tell(waiter, new SessionUp(SESSION)));
         out.addAll(recorder.tell(waiter, new Start()));

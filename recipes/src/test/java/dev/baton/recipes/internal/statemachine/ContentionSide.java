@@ -159,20 +159,20 @@ final class ContentionSide {
     /** The server has executed the request, and its reply is lost. */
     private void lostAnswer(ContentionInput input) {
         if (input instanceof ContentionInput.Created reply) {
-unknown(reply.ticket());
-} else if (input instanceof ContentionInput.Removed reply) {
-unknown(reply.ticket());
-} else if (input instanceof ContentionInput.ParentsCreated reply) {
-unknown(reply.ticket());
-} else if (input instanceof ContentionInput.Failed reply) {
-unknown(reply.ticket());
-} else if (input instanceof ContentionInput.Listed reply) {
-repeat(reply.ticket());
-} else if (input instanceof ContentionInput.NodeSeen reply) {
-repeat(reply.ticket());
-} else if (input instanceof ContentionInput.NodeMissing reply) {
-repeat(reply.ticket());
-} else if (input instanceof ContentionInput.NodeDeleted event) {
+            unknown(reply.ticket());
+        } else if (input instanceof ContentionInput.Removed reply) {
+            unknown(reply.ticket());
+        } else if (input instanceof ContentionInput.ParentsCreated reply) {
+            unknown(reply.ticket());
+        } else if (input instanceof ContentionInput.Failed reply) {
+            unknown(reply.ticket());
+        } else if (input instanceof ContentionInput.Listed reply) {
+            repeat(reply.ticket());
+        } else if (input instanceof ContentionInput.NodeSeen reply) {
+            repeat(reply.ticket());
+        } else if (input instanceof ContentionInput.NodeMissing reply) {
+            repeat(reply.ticket());
+        } else if (input instanceof ContentionInput.NodeDeleted event) {
             // the client keeps its own registration of the watch
             world.watches.add(new ContentionWorld.Watch(index, event.ticket(), "(deleted)"));
         } else if (input instanceof ContentionInput.ChildrenChanged event) {
@@ -194,15 +194,15 @@ repeat(reply.ticket());
     /** The connection breaks before the server executes the request. */
     private void fail(ContentionOutput request) {
         if (request instanceof ContentionOutput.CreateNode write) {
-unknown(write.ticket());
-} else if (request instanceof ContentionOutput.CreateParents write) {
-unknown(write.ticket());
-} else if (request instanceof ContentionOutput.RemoveNode write) {
-unknown(write.ticket());
-} else {
-unanswered.add(request); // the client repeats a read
-}
-}
+            unknown(write.ticket());
+        } else if (request instanceof ContentionOutput.CreateParents write) {
+            unknown(write.ticket());
+        } else if (request instanceof ContentionOutput.RemoveNode write) {
+            unknown(write.ticket());
+        } else {
+            unanswered.add(request); // the client repeats a read
+        }
+    }
 
     void lose() {
         long id = session;

@@ -325,49 +325,42 @@ final class ContentionWorld {
 
     private void serve(ContentionSide side, ContentionOutput request) {
         if (request instanceof ContentionOutput.CreateNode create) {
-                if (!parentExists) {
-                    side.answers.add(new ContentionInput.Failed(create.ticket(), NodeFailure.CONFLICT));
-                    return;
-                }
-                String number = Integer.toString(sequence++);
-                String name = create.prefix() + "0".repeat(10 - number.length()) + number;
-                nodes.put(name, new Node(++zxid, side.session));
-                childrenChanged();
-                side.answers.add(new ContentionInput.Created(create.ticket(), name, zxid, side.session));
+            if (!parentExists) {
+                side.answers.add(new ContentionInput.Failed(create.ticket(), NodeFailure.CONFLICT));
+                return;
             }
-            else if (request instanceof ContentionOutput.CreateParents parents) {
-                parentExists = true;
-                side.answers.add(
-                        new ContentionInput.ParentsCreated(parents.ticket()));
+            String number = Integer.toString(sequence++);
+            String name = create.prefix() + "0".repeat(10 - number.length()) + number;
+            nodes.put(name, new Node(++zxid, side.session));
+            childrenChanged();
+            side.answers.add(new ContentionInput.Created(create.ticket(), name, zxid, side.session));
+        } else if (request instanceof ContentionOutput.CreateParents parents) {
+            parentExists = true;
+            side.answers.add(new ContentionInput.ParentsCreated(parents.ticket()));
+        } else if (request instanceof ContentionOutput.ListChildren list) {
+            side.answers.add(new ContentionInput.Listed(list.ticket(), List.copyOf(nodes.keySet())));
+        } else if (request instanceof ContentionOutput.WatchNode watch) {
+            Node node = nodes.get(watch.name());
+            if (node == null) {
+                side.answers.add(new ContentionInput.NodeMissing(watch.ticket()));
+            } else {
+                watches.add(new Watch(side.index, watch.ticket(), watch.name()));
+                side.answers.add(new ContentionInput.NodeSeen(
+                        watch.ticket(), node.czxid(), node.owner(), revokedNodes.contains(watch.name())));
             }
-            else if (request instanceof ContentionOutput.ListChildren list) {
-                side.answers.add(new ContentionInput.Listed(
-                        list.ticket(), List.copyOf(nodes.keySet())));
-            } else if (request instanceof ContentionOutput.WatchNode watch) {
-                Node node = nodes.get(watch.name());
-                if (node == null) {
-                    side.answers.add(new ContentionInput.NodeMissing(watch.ticket()));
-                } else {
-                    watches.add(new Watch(side.index, watch.ticket(), watch.name()));
-                    side.answers.add(new ContentionInput.NodeSeen(
-                            watch.ticket(), node.czxid(), node.owner(), revokedNodes.contains(watch.name())));
-                }
-            }
-            else if (request instanceof ContentionOutput.WatchChildren watch) {
-                int ticket = watch.ticket();
-                watches.add(new Watch(side.index, ticket, CHILDREN));
-                side.answers.add(new ContentionInput.Listed(ticket, List.copyOf(nodes.keySet())));
-            }
-            else if (request instanceof ContentionOutput.RemoveNode remove) {
-                boolean there = nodes.containsKey(remove.name());
-                delete(remove.name());
-                side.answers.add(
-                        there
-                                ? new ContentionInput.Removed(remove.ticket())
-                                : new ContentionInput.Failed(remove.ticket(), NodeFailure.CONFLICT));
-            }
-            else {
-throw new IllegalStateException("not a request: " + request);
+        } else if (request instanceof ContentionOutput.WatchChildren watch) {
+            int ticket = watch.ticket();
+            watches.add(new Watch(side.index, ticket, CHILDREN));
+            side.answers.add(new ContentionInput.Listed(ticket, List.copyOf(nodes.keySet())));
+        } else if (request instanceof ContentionOutput.RemoveNode remove) {
+            boolean there = nodes.containsKey(remove.name());
+            delete(remove.name());
+            side.answers.add(
+                    there
+                            ? new ContentionInput.Removed(remove.ticket())
+                            : new ContentionInput.Failed(remove.ticket(), NodeFailure.CONFLICT));
+        } else {
+            throw new IllegalStateException("not a request: " + request);
         }
     }
 
