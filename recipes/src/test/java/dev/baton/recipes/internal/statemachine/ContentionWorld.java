@@ -129,7 +129,7 @@ final class ContentionWorld {
         for (int i = 0; i < contenders; i++) {
             Kind kind = rules.kinds().get(i);
             sides[i] = new ContentionSide(
-                    this, i, new ContentionMachine(new UUID(i + 1, 0), kind.label(), kind.rule(), patient));
+                    this, i, OwnNode.first(new UUID(i + 1, 0), kind.label(), null), kind.rule(), patient);
             sides[i].session = ++lastSession;
             sides[i].tell(new ContentionInput.SessionUp(sides[i].session));
             sides[i].tell(new ContentionInput.Start());
@@ -280,7 +280,7 @@ final class ContentionWorld {
     }
 
     private void downgrade(ContentionSide side) {
-        downgraded = "_c_d-" + AdmissionRule.READER_LABEL + new ReplacedNode(side.name).number();
+        downgraded = "_c_d-" + AdmissionRule.READER_LABEL + OwnNode.numberOf(side.name);
         downgrader = side.index;
         nodes.put(downgraded, new Node(++zxid, side.session));
     }
@@ -324,53 +324,43 @@ final class ContentionWorld {
     // ---- the server
 
     private void serve(ContentionSide side, ContentionOutput request) {
-        switch (request.kind()) {
-            case CREATE_NODE -> {
-                var create = (ContentionOutput.CreateNode) request;
-                if (!parentExists) {
-                    side.answers.add(new ContentionInput.Failed(create.ticket(), ContentionFailure.NODE_MISSING));
-                    return;
-                }
-                String number = Integer.toString(sequence++);
-                String name = create.prefix() + "0".repeat(10 - number.length()) + number;
-                nodes.put(name, new Node(++zxid, side.session));
-                childrenChanged();
-                side.answers.add(new ContentionInput.Created(create.ticket(), name, zxid, side.session));
+        if (request instanceof ContentionOutput.CreateNode create) {
+            if (!parentExists) {
+                side.answers.add(new ContentionInput.Failed(create.ticket(), NodeFailure.CONFLICT));
+                return;
             }
-            case CREATE_PARENTS -> {
-                parentExists = true;
-                side.answers.add(
-                        new ContentionInput.ParentsCreated(((ContentionOutput.CreateParents) request).ticket()));
+            String number = Integer.toString(sequence++);
+            String name = create.prefix() + "0".repeat(10 - number.length()) + number;
+            nodes.put(name, new Node(++zxid, side.session));
+            childrenChanged();
+            side.answers.add(new ContentionInput.Created(create.ticket(), name, zxid, side.session));
+        } else if (request instanceof ContentionOutput.CreateParents parents) {
+            parentExists = true;
+            side.answers.add(new ContentionInput.ParentsCreated(parents.ticket()));
+        } else if (request instanceof ContentionOutput.ListChildren list) {
+            side.answers.add(new ContentionInput.Listed(list.ticket(), List.copyOf(nodes.keySet())));
+        } else if (request instanceof ContentionOutput.WatchNode watch) {
+            Node node = nodes.get(watch.name());
+            if (node == null) {
+                side.answers.add(new ContentionInput.NodeMissing(watch.ticket()));
+            } else {
+                watches.add(new Watch(side.index, watch.ticket(), watch.name()));
+                side.answers.add(new ContentionInput.NodeSeen(
+                        watch.ticket(), node.czxid(), node.owner(), revokedNodes.contains(watch.name())));
             }
-            case LIST_CHILDREN ->
-                side.answers.add(new ContentionInput.Listed(
-                        ((ContentionOutput.ListChildren) request).ticket(), List.copyOf(nodes.keySet())));
-            case WATCH_NODE -> {
-                var watch = (ContentionOutput.WatchNode) request;
-                Node node = nodes.get(watch.name());
-                if (node == null) {
-                    side.answers.add(new ContentionInput.NodeMissing(watch.ticket()));
-                } else {
-                    watches.add(new Watch(side.index, watch.ticket(), watch.name()));
-                    side.answers.add(new ContentionInput.NodeSeen(
-                            watch.ticket(), node.czxid(), node.owner(), revokedNodes.contains(watch.name())));
-                }
-            }
-            case WATCH_CHILDREN -> {
-                int ticket = ((ContentionOutput.WatchChildren) request).ticket();
-                watches.add(new Watch(side.index, ticket, CHILDREN));
-                side.answers.add(new ContentionInput.Listed(ticket, List.copyOf(nodes.keySet())));
-            }
-            case REMOVE_NODE -> {
-                var remove = (ContentionOutput.RemoveNode) request;
-                boolean there = nodes.containsKey(remove.name());
-                delete(remove.name());
-                side.answers.add(
-                        there
-                                ? new ContentionInput.Removed(remove.ticket())
-                                : new ContentionInput.Failed(remove.ticket(), ContentionFailure.NODE_MISSING));
-            }
-            default -> throw new IllegalStateException("not a request: " + request);
+        } else if (request instanceof ContentionOutput.WatchChildren watch) {
+            int ticket = watch.ticket();
+            watches.add(new Watch(side.index, ticket, CHILDREN));
+            side.answers.add(new ContentionInput.Listed(ticket, List.copyOf(nodes.keySet())));
+        } else if (request instanceof ContentionOutput.RemoveNode remove) {
+            boolean there = nodes.containsKey(remove.name());
+            delete(remove.name());
+            side.answers.add(
+                    there
+                            ? new ContentionInput.Removed(remove.ticket())
+                            : new ContentionInput.Failed(remove.ticket(), NodeFailure.CONFLICT));
+        } else {
+            throw new IllegalStateException("not a request: " + request);
         }
     }
 
