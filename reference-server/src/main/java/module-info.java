@@ -1,7 +1,7 @@
 /** The server, as a program and for embedding. */
 @SuppressWarnings("requires-automatic") // the Prometheus library has no descriptors
 module dev.baton.server {
-    requires dev.baton.server.core;
+    requires transitive dev.baton.server.core;
     requires dev.baton.wire;
     requires com.fasterxml.jackson.core;
     requires info.picocli;

@@ -1,16 +1,15 @@
-/** The state machines of the server. Only the module dev.baton.server uses them. */
+/** The state machines of the server. Only the module dev.baton.server uses them. Applications see the configuration. */
 @SuppressWarnings("module") // the server is built later
 module dev.baton.server.core {
     requires transitive dev.baton.wire;
     requires static org.jspecify;
 
+    exports dev.baton.server.ensemble;
     exports dev.baton.server.auth to
             dev.baton.server;
     exports dev.baton.server.statemachine to
             dev.baton.server;
     exports dev.baton.server.quorum to
-            dev.baton.server;
-    exports dev.baton.server.ensemble to
             dev.baton.server;
     exports dev.baton.server.session to
             dev.baton.server;

@@ -1,6 +1,7 @@
 package dev.baton.server;
 
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.client.ClientAcceptor;
@@ -25,12 +26,13 @@ final class AddressChangeHandler implements Consumer<EnsembleConfigChange> {
     private final ServerOptions options;
     private final ServerEventLoop eventLoop;
     private final ClientAcceptor clients;
-    private MemberConfig own;
+    private EnsembleMember own;
     private Endpoint forClients;
     private long version;
     private @Nullable PeerTransport peers;
 
-    AddressChangeHandler(ServerOptions options, ServerEventLoop eventLoop, ClientAcceptor clients, Members started) {
+    AddressChangeHandler(
+            ServerOptions options, ServerEventLoop eventLoop, ClientAcceptor clients, EnsembleConfig started) {
         this.options = options;
         this.eventLoop = eventLoop;
         this.clients = clients;
@@ -50,28 +52,27 @@ final class AddressChangeHandler implements Consumer<EnsembleConfigChange> {
             return;
         }
         version = change.active().version();
-        EnsembleConfig config = EnsembleConfig.parse(change.active().text());
+        EnsembleConfig config = change.active();
         if (!config.members().containsKey(options.serverId())) {
             return;
         }
-        Members members = Members.of(config);
-        MemberConfig before = own;
-        own = members.member(options.serverId());
+        EnsembleMember before = own;
+        own = config.member(options.serverId());
         Endpoint clientsBefore = forClients;
-        if (own.clientPort() != MemberConfig.NO_PORT) {
-            forClients = OptionMapper.clientEndpoint(options.withMembers(members, options.serverId()));
+        if (own.clientPort() != EnsembleMember.NO_PORT) {
+            forClients = OptionMapper.clientEndpoint(options.withEnsembleConfig(config, options.serverId()));
         }
         if ((version & COUNTER_MASK) != 0) {
             move(before, clientsBefore);
         }
     }
 
-    private void move(MemberConfig before, Endpoint clientsBefore) {
+    private void move(EnsembleMember before, Endpoint clientsBefore) {
         PeerTransport transport = peers;
         if (transport == null) {
             return;
         }
-        if (!own.entry().sameAddress(before.entry())) {
+        if (!own.sameAddress(before)) {
             LOG.info("binding the ports of a new address from={} to={}", before, own);
             Endpoint election = OptionMapper.peerEndpoint(options, own, own.electionPort());
             Endpoint quorum = OptionMapper.peerEndpoint(options, own, own.quorumPort());

@@ -5,6 +5,8 @@ import dev.baton.server.auth.AuthPolicy;
 import dev.baton.server.driver.AuditLog;
 import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.driver.StorageCompletions;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.FileStorage;
 import dev.baton.server.file.FileStorageOptions;
 import dev.baton.server.net.Endpoint;
@@ -133,7 +135,7 @@ public final class BatonServer implements AutoCloseable {
             RecoveredState found = storage.recover();
             RecoveredState recovered = DirectoryOwner.check(
                     validated, storage.awaitsData(found) ? DirectoryOwner.awaitData(validated, found) : found);
-            if (validated.members().isEmpty()) {
+            if (validated.ensembleConfig().isEmpty()) {
                 storage.serveAlone(recovered);
             } else if (!recovered.ensemble().equals(found.ensemble())) {
                 storage.saveEnsemble(recovered.ensemble());
@@ -149,7 +151,7 @@ public final class BatonServer implements AutoCloseable {
                     recovered.tree().nodeCount(),
                     (System.nanoTime() - begun) / NANOS_PER_MILLI);
             audit(options, AuditLog::started);
-            if (checked.members().isEmpty()) {
+            if (checked.ensembleConfig().isEmpty()) {
                 await(eventLoop, () -> {
                     server.driver.report(events -> events.serving(Mode.STANDALONE, -1, recovered.lastZxid()));
                     return true;
@@ -252,14 +254,14 @@ public final class BatonServer implements AutoCloseable {
             ServerDriver driver,
             ClientAcceptor clients)
             throws IOException {
-        Members members = options.members().orElse(null);
-        if (members == null) {
+        EnsembleConfig ensemble = options.ensembleConfig().orElse(null);
+        if (ensemble == null) {
             return null;
         }
-        DynamicConfigWriter configWriter = new DynamicConfigWriter(
-                OptionMapper.configFiles(options), options.serverId(), members.ensembleConfig());
-        AddressChangeHandler addressChangeHandler = new AddressChangeHandler(options, eventLoop, clients, members);
-        PeerSettings settings = OptionMapper.peers(options, members);
+        DynamicConfigWriter configWriter =
+                new DynamicConfigWriter(OptionMapper.configFiles(options), options.serverId(), ensemble);
+        AddressChangeHandler addressChangeHandler = new AddressChangeHandler(options, eventLoop, clients, ensemble);
+        PeerSettings settings = OptionMapper.peers(options, ensemble);
         PeerTransport peers = new PeerTransport(
                 eventLoop,
                 settings,
@@ -272,7 +274,7 @@ public final class BatonServer implements AutoCloseable {
         if (tls != null) {
             new CertificateMonitor(tls.material(), options.get(PeerOptions.KEY_STORE), eventLoop, driver).start();
         }
-        MemberConfig self = members.member(options.serverId());
+        EnsembleMember self = ensemble.member(options.serverId());
         OwnHostName.await(OptionMapper.peerEndpoint(options, self, self.quorumPort()));
         int attempts = options.get(OptionTable.ELECTION_PORT_BIND_RETRY);
         for (int attempt = 1; ; attempt++) {

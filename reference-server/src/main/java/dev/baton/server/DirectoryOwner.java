@@ -4,10 +4,10 @@ import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.ConfigFiles;
 import dev.baton.server.net.Endpoint;
+import dev.baton.server.quorum.QuorumVerifier;
+import dev.baton.server.statemachine.ConfigZnode;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
-import dev.baton.server.tree.DataTree;
-import dev.baton.server.tree.Znode;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.EnsembleRecord;
 import dev.baton.server.zab.identity.HistoryEnd;
@@ -15,7 +15,6 @@ import dev.baton.server.zab.log.Zxid;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -116,7 +115,7 @@ final class DirectoryOwner {
      * @throws StorageException if the server is alone
      */
     static RecoveredState awaitData(ServerOptions options, RecoveredState empty) {
-        if (options.members().isEmpty()) {
+        if (options.ensembleConfig().isEmpty()) {
             throw new StorageException("There is no data in " + options.dataDir()
                     + ", and db.autocreate=false. Check dataDir, or create an empty file "
                     + options.dataDir().resolve("initialize") + " to begin with an empty database.");
@@ -140,15 +139,15 @@ final class DirectoryOwner {
         EnsembleRecord found = state.ensemble();
         boolean separated = !name.isEmpty() && !name.equals(found.name());
         RecoveredState named = separated ? state.withEnsemble(rename(found, name, state.lastZxid())) : state;
-        Members members = options.members().orElse(null);
-        if (members == null) {
+        EnsembleConfig listed = options.ensembleConfig().orElse(null);
+        if (listed == null) {
             if (!separated) {
                 requireNoOthers(options, state);
             }
             return named;
         }
         if (!separated) {
-            requireSameEnsemble(options, members, state);
+            requireSameEnsemble(options, listed, state);
         }
         return named.withEnsemble(named.zab().ensemble());
     }
@@ -159,7 +158,7 @@ final class DirectoryOwner {
         EnsembleRecord record = state.ensemble();
         // Members of Apache ZooKeeper write the list of their files into the tree, without a version.
         boolean unversioned = last == null && state.currentEpoch() > 0 && record.copiedUpTo() == 0;
-        EnsembleConfig known = unversioned ? configIn(state.tree()) : last;
+        EnsembleConfig known = unversioned ? ConfigZnode.read(state.tree()) : last;
         if (known != null
                 && known.members().size() > 1
                 && !record.isAlone()
@@ -172,12 +171,11 @@ final class DirectoryOwner {
         }
     }
 
-    private static void requireSameEnsemble(ServerOptions options, Members members, RecoveredState state)
+    private static void requireSameEnsemble(ServerOptions options, EnsembleConfig listed, RecoveredState state)
             throws IOException {
         EnsembleConfig known = known(options, state);
         ConfigFiles files = OptionMapper.configFiles(options);
         EnsembleConfig kept = options.get(OptionTable.RECONFIG_ENABLED) ? files.newest() : null;
-        EnsembleConfig listed = members.ensembleConfig();
         if (known != null && isElsewhere(known, listed) && (kept == null || isElsewhere(known, kept))) {
             throw new StorageException("The data in " + options.dataDir() + " belong to an ensemble with the members "
                     + known.members().values() + ". The server entries of this server name none of these addresses, so"
@@ -204,36 +202,18 @@ final class DirectoryOwner {
             EnsembleConfig last = lastKnown(state);
             return last == null || last.version() == 0 ? null : last;
         }
-        EnsembleConfig inForce = recorded(state);
+        EnsembleConfig inForce = state.ensemble().active();
         boolean same = inForce == null
                 || inForce.members()
                         .keySet()
-                        .equals(options.members().orElseThrow().byId().keySet());
+                        .equals(options.ensembleConfig().orElseThrow().members().keySet());
         return same ? null : inForce;
     }
 
     private static @Nullable EnsembleConfig lastKnown(RecoveredState state) {
-        EnsembleConfig inTree = inTree(state);
-        EnsembleConfig recorded = recorded(state);
+        EnsembleConfig inTree = ConfigZnode.readOwn(state);
+        EnsembleConfig recorded = state.ensemble().active();
         return inTree == null || recorded != null && recorded.version() > inTree.version() ? recorded : inTree;
-    }
-
-    /** Returns the last list in force that this member has recorded, or null if there is none. */
-    private static @Nullable EnsembleConfig recorded(RecoveredState state) {
-        String text = state.ensemble().members();
-        return text.isEmpty() ? null : EnsembleConfig.parse(text);
-    }
-
-    /** Returns the configuration in the data tree, or null if there is none or it belongs to another ensemble. */
-    static @Nullable EnsembleConfig inTree(RecoveredState state) {
-        EnsembleConfig config = configIn(state.tree());
-        return config != null && config.version() > state.ensemble().copiedUpTo() ? config : null;
-    }
-
-    private static @Nullable EnsembleConfig configIn(DataTree tree) {
-        Znode node = tree.find(DataTree.CONFIG_PATH);
-        byte[] text = node == null ? null : node.data();
-        return text == null || text.length == 0 ? null : EnsembleConfig.parse(new String(text, StandardCharsets.UTF_8));
     }
 
     private static boolean isElsewhere(EnsembleConfig known, EnsembleConfig listed) {
@@ -251,16 +231,16 @@ final class DirectoryOwner {
      * no effect.
      */
     static ServerOptions withMembersInForce(ServerOptions options, RecoveredState state) throws IOException {
-        Members configured = options.members().orElse(null);
+        EnsembleConfig configured = options.ensembleConfig().orElse(null);
         if (configured == null || !options.get(OptionTable.RECONFIG_ENABLED)) {
             return options;
         }
         ServerOptions kept = withRecordedMembers(OptionMapper.withKeptMembers(options), configured, state);
-        EnsembleConfig inFile = kept.members().orElse(configured).ensembleConfig();
+        EnsembleConfig inFile = kept.ensembleConfig().orElse(configured);
         if (inFile.version() != 0 && inFile.version() <= state.ensemble().copiedUpTo()) {
             return options;
         }
-        EnsembleConfig inTree = inTree(state);
+        EnsembleConfig inTree = ConfigZnode.readOwn(state);
         if (inTree == null || inTree.version() < inFile.version()) {
             warnOfEdits(configured, inFile);
             return kept;
@@ -268,42 +248,40 @@ final class DirectoryOwner {
         warnOfEdits(configured, inTree);
         boolean edited =
                 inTree.version() == inFile.version() && inTree.members().containsKey(options.serverId());
-        return edited ? options.withMembers(Members.of(inTree), options.serverId()) : kept;
+        return edited ? options.withEnsembleConfig(inTree, options.serverId()) : kept;
     }
 
     /**
      * Returns the options with the recorded list, if it is later than the one in the configuration files. If the members
      * last changed it in their files, and the server entries have the same voters, their addresses count.
      */
-    private static ServerOptions withRecordedMembers(ServerOptions kept, Members configured, RecoveredState state) {
-        EnsembleConfig recorded = recorded(state);
+    private static ServerOptions withRecordedMembers(
+            ServerOptions kept, EnsembleConfig configured, RecoveredState state) {
+        EnsembleConfig recorded = state.ensemble().active();
         if (recorded == null
-                || recorded.version() <= kept.members().orElse(configured).version()
+                || recorded.version()
+                        <= kept.ensembleConfig().orElse(configured).version()
                 || !recorded.members().containsKey(kept.serverId())) {
             return kept;
         }
         boolean byFiles = Zxid.counter(recorded.version()) == 0;
-        boolean sameVoters = recorded.membership()
-                .quorum()
-                .equals(configured.ensembleConfig().membership().quorum());
-        Members inForce = byFiles && sameVoters ? configured.withVersion(recorded.version()) : Members.of(recorded);
-        return kept.withMembers(inForce, kept.serverId());
+        boolean sameVoters = QuorumVerifier.of(recorded).equals(QuorumVerifier.of(configured));
+        EnsembleConfig inForce = byFiles && sameVoters ? configured.withVersion(recorded.version()) : recorded;
+        return kept.withEnsembleConfig(inForce, kept.serverId());
     }
 
     /** Warns of server entries that differ from the agreed configuration. */
-    private static void warnOfEdits(Members configured, EnsembleConfig agreed) {
+    private static void warnOfEdits(EnsembleConfig configured, EnsembleConfig agreed) {
         if (agreed.version() == 0) {
             return;
         }
-        SortedSet<Long> ids = new TreeSet<>(configured.byId().keySet());
+        SortedSet<Long> ids = new TreeSet<>(configured.members().keySet());
         ids.addAll(agreed.members().keySet());
         for (long id : ids) {
-            MemberConfig entry = configured.byId().get(id);
+            EnsembleMember entry = configured.members().get(id);
             EnsembleMember other = agreed.members().get(id);
-            boolean same = entry != null
-                    && other != null
-                    && isSamePlace(entry.entry(), other)
-                    && entry.entry().voter() == other.voter();
+            boolean same =
+                    entry != null && other != null && isSamePlace(entry, other) && entry.voter() == other.voter();
             if (!same) {
                 LOG.warn(
                         "The option server.{} has no effect, because the members have agreed on another entry. Change it by"

@@ -3,7 +3,6 @@ package dev.baton.server;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.ConfigFiles;
-import dev.baton.server.quorum.Membership;
 import dev.baton.server.statemachine.EnsembleConfigChange;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -19,21 +18,20 @@ final class DynamicConfigWriter implements Consumer<EnsembleConfigChange> {
     private static final Logger LOG = LoggerFactory.getLogger(DynamicConfigWriter.class);
 
     private final ConfigFiles files;
-    private final long self;
+    private final long serverId;
     private long activeVersion;
 
-    DynamicConfigWriter(ConfigFiles files, long self, EnsembleConfig started) {
+    DynamicConfigWriter(ConfigFiles files, long serverId, EnsembleConfig started) {
         this.files = files;
-        this.self = self;
+        this.serverId = serverId;
         this.activeVersion = started.version();
     }
 
     @Override
     public void accept(EnsembleConfigChange change) {
-        EnsembleConfig active = EnsembleConfig.parse(change.active().text());
-        Membership pending = change.pending();
+        EnsembleConfig active = change.active();
         try {
-            keepPending(pending == null ? null : EnsembleConfig.parse(pending.text()));
+            keepPending(change.pending());
             if (active.version() > activeVersion) {
                 keepActive(active);
             }
@@ -59,7 +57,7 @@ final class DynamicConfigWriter implements Consumer<EnsembleConfigChange> {
      */
     private void keepActive(EnsembleConfig active) throws IOException {
         activeVersion = active.version();
-        EnsembleMember own = active.members().get(self);
+        EnsembleMember own = active.members().get(serverId);
         LOG.info(
                 "active configuration version=0x{} voters={} observers={} member={}",
                 Long.toHexString(active.version()),

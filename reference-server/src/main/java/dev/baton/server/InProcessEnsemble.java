@@ -1,6 +1,8 @@
 package dev.baton.server;
 
 import com.google.errorprone.annotations.CheckReturnValue;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -107,7 +109,7 @@ public final class InProcessEnsemble implements AutoCloseable {
                     + " members");
         }
         List<PortReservation> ports = new ArrayList<>();
-        List<MemberConfig> members = new ArrayList<>();
+        List<EnsembleMember> members = new ArrayList<>();
         for (long id = 1; id <= voters + observers; id++) {
             int[] own = new int[3];
             for (int i = 0; i < own.length; i++) {
@@ -115,8 +117,8 @@ public final class InProcessEnsemble implements AutoCloseable {
                 ports.add(port);
                 own[i] = port.port();
             }
-            MemberConfig.Role role = id <= voters ? MemberConfig.Role.PARTICIPANT : MemberConfig.Role.OBSERVER;
-            members.add(MemberConfig.of(id, HOST, own[0], own[1]).withRole(role).withClientAddress(HOST, own[2]));
+            EnsembleMember member = EnsembleMember.of(id, HOST, own[0], own[1]).withClientAddress(HOST, own[2]);
+            members.add(id <= voters ? member : member.asObserver());
         }
         Path dir;
         try {
@@ -125,17 +127,17 @@ public final class InProcessEnsemble implements AutoCloseable {
             throw new UncheckedIOException(e.getMessage(), e);
         }
         InProcessEnsemble ensemble = new InProcessEnsemble(dir, ports);
-        Members all = Members.of(members);
+        EnsembleConfig all = EnsembleConfig.of(members);
         String secret = UUID.randomUUID().toString();
-        for (MemberConfig member : members) {
+        for (EnsembleMember member : members) {
             ServerOptions common = settings.apply(defaults(secret));
-            ensemble.faults.put(member.id(), new ServerFaults());
+            ensemble.faults.put(member.serverId(), new ServerFaults());
             ensemble.options.put(
-                    member.id(),
-                    common.withDataDir(dir.resolve(Long.toString(member.id())))
+                    member.serverId(),
+                    common.withDataDir(dir.resolve(Long.toString(member.serverId())))
                             .withClientPort(member.clientPort())
                             .with(OptionTable.CLIENT_PORT_ADDRESS, HOST)
-                            .withMembers(all, member.id()));
+                            .withEnsembleConfig(all, member.serverId()));
         }
         return ensemble;
     }
@@ -246,7 +248,7 @@ public final class InProcessEnsemble implements AutoCloseable {
     }
 
     private boolean leadsAllWithinReach(long leader, SortedMap<Long, ServerStatus> states) {
-        Set<Long> voters = options(leader).members().orElseThrow().voters();
+        Set<Long> voters = options(leader).ensembleConfig().orElseThrow().voters();
         int votes = 0;
         for (Map.Entry<Long, ServerStatus> entry : states.entrySet()) {
             long id = entry.getKey();

@@ -1,6 +1,8 @@
 package dev.baton.server;
 
 import dev.baton.server.driver.ServerDriver;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.FileStorage;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.admin.ConnectionTotals;
@@ -150,7 +152,7 @@ final class LocalServerInfo implements ServerInfo {
     @Override
     public @Nullable String initialConfiguration() {
         return options.get(OptionTable.RECONFIG_ENABLED)
-                ? options.members().map(Members::text).orElse(null)
+                ? options.ensembleConfig().map(EnsembleConfig::text).orElse(null)
                 : null;
     }
 
@@ -169,22 +171,22 @@ final class LocalServerInfo implements ServerInfo {
         conf.put("maxSessionTimeout", options.sessionTimeoutMaxMillis());
         conf.put("clientPortListenBacklog", options.get(OptionTable.LISTEN_BACKLOG));
         conf.put("serverId", options.serverId());
-        options.members().ifPresent(members -> addMembers(conf, members));
+        options.ensembleConfig().ifPresent(ensemble -> addMembers(conf, ensemble));
         return conf;
     }
 
-    private void addMembers(Map<String, Object> conf, Members members) {
-        MemberConfig self = members.member(options.serverId());
+    private void addMembers(Map<String, Object> conf, EnsembleConfig ensemble) {
+        EnsembleMember self = ensemble.member(options.serverId());
         conf.put("initLimit", options.get(OptionTable.INIT_LIMIT));
         conf.put("syncLimit", options.get(OptionTable.SYNC_LIMIT));
         conf.put("electionAlg", options.get(OptionTable.ELECTION_ALG));
         conf.put("electionPort", self.electionPort());
         conf.put("quorumPort", self.quorumPort());
-        conf.put("peerType", self.role() == MemberConfig.Role.OBSERVER ? 1 : 0);
-        for (MemberConfig member : members.byId().values()) {
-            conf.put("server." + member.id(), member.text());
+        conf.put("peerType", self.voter() ? 0 : 1);
+        for (EnsembleMember member : ensemble.members().values()) {
+            conf.put("server." + member.serverId(), member.text());
         }
-        conf.put("version", Long.toHexString(members.version()));
+        conf.put("version", Long.toHexString(ensemble.version()));
     }
 
     @Override

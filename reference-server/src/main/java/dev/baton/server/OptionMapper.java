@@ -3,6 +3,7 @@ package dev.baton.server;
 import dev.baton.server.auth.AuthPolicy;
 import dev.baton.server.driver.AuditLog;
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.ConfigFiles;
 import dev.baton.server.file.FileStorageOptions;
 import dev.baton.server.file.SessionSecret;
@@ -19,7 +20,6 @@ import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerLimits;
 import dev.baton.server.statemachine.SessionPolicy;
 import dev.baton.server.statemachine.SnapshotPolicy;
-import dev.baton.server.statemachine.TxnMembershipCodec;
 import dev.baton.server.zab.ZabConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,8 +27,6 @@ import java.security.SecureRandom;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -65,22 +63,19 @@ final class OptionMapper {
 
     static ServerConfig node(ServerOptions options, SessionPasswords passwords, AuthPolicy auth) throws IOException {
         ServerConfig alone = alone(options, passwords, auth);
-        Members members = options.members().orElse(null);
-        if (members == null) {
+        EnsembleConfig ensemble = options.ensembleConfig().orElse(null);
+        if (ensemble == null) {
             return alone;
         }
-        ZabConfig member = member(options, members);
+        ZabConfig member = member(options, ensemble);
         if (options.get(OptionTable.FORCE_MEMBERS)) {
-            return alone.withEnsemble(member.withReconfiguration(new ZabConfig.Reconfiguration(
-                    TxnMembershipCodec.INSTANCE, null, ZabConfig.Reconfiguration.Source.FILES_FORCED)));
+            return alone.withEnsemble(member.withReconfiguration(
+                    new ZabConfig.Reconfiguration(null, ZabConfig.Reconfiguration.Source.FILES_FORCED)));
         }
-        EnsembleConfig proposed =
-                options.get(OptionTable.RECONFIG_ENABLED) ? configFiles(options).next() : null;
         return alone.withEnsemble(
-                proposed == null
-                        ? member
-                        : member.withReconfiguration(
-                                new ZabConfig.Reconfiguration(TxnMembershipCodec.INSTANCE, proposed.membership())));
+                options.get(OptionTable.RECONFIG_ENABLED)
+                        ? member.changedByTransactions(configFiles(options).next())
+                        : member);
     }
 
     private static ServerConfig alone(ServerOptions options, SessionPasswords passwords, AuthPolicy auth) {
@@ -113,7 +108,7 @@ final class OptionMapper {
 
     /** Returns how the server treats local sessions. A standalone server has none. */
     private static SessionPolicy.Local localSessions(ServerOptions options) {
-        if (options.members().isEmpty() || !options.get(OptionTable.LOCAL_SESSIONS)) {
+        if (options.ensembleConfig().isEmpty() || !options.get(OptionTable.LOCAL_SESSIONS)) {
             return SessionPolicy.Local.NONE;
         }
         return options.get(OptionTable.LOCAL_SESSIONS_UPGRADING)
@@ -138,10 +133,10 @@ final class OptionMapper {
      * Returns the settings of ZAB. A session secret implies that every member is a Baton server, which allows a faster
      * election.
      */
-    static ZabConfig member(ServerOptions options, Members members) {
+    static ZabConfig member(ServerOptions options, EnsembleConfig ensemble) {
         ZabConfig config = ZabConfig.of(
                 options.serverId(),
-                members.ensembleConfig().membership(),
+                ensemble,
                 TimeUnit.MILLISECONDS.toNanos(options.get(OptionTable.TICK_TIME)),
                 options.get(OptionTable.INIT_LIMIT),
                 options.get(OptionTable.SYNC_LIMIT));
@@ -158,23 +153,13 @@ final class OptionMapper {
      *
      * @throws InvalidOptionException if the server cannot use a file that they need
      */
-    static PeerSettings peers(ServerOptions options, Members members) {
-        SortedMap<Long, PeerSettings.Address> addresses = new TreeMap<>();
-        for (MemberConfig member : members.byId().values()) {
-            addresses.put(
-                    member.id(),
-                    new PeerSettings.Address(
-                            member.host(),
-                            member.quorumPort(),
-                            member.electionPort(),
-                            member.role() == MemberConfig.Role.PARTICIPANT));
-        }
+    static PeerSettings peers(ServerOptions options, EnsembleConfig ensemble) {
         int limit = options.get(OptionTable.CONNECT_TO_LEADER_LIMIT);
         long connectMillis =
                 (long) options.get(OptionTable.TICK_TIME) * (limit == 0 ? options.get(OptionTable.INIT_LIMIT) : limit);
         return new PeerSettings(
                 options.serverId(),
-                addresses,
+                PeerSettings.addresses(ensemble),
                 options.get(OptionTable.CONNECT_TIMEOUT),
                 (int) Math.min(connectMillis, Integer.MAX_VALUE),
                 options.get(OptionTable.HANDSHAKE_TIMEOUT),
@@ -192,7 +177,7 @@ final class OptionMapper {
 
     /** Returns the options with the latest stored configuration, if it is later than the configured one. */
     static ServerOptions withKeptMembers(ServerOptions options) throws IOException {
-        Members told = options.members().orElse(null);
+        EnsembleConfig told = options.ensembleConfig().orElse(null);
         if (told == null || !options.get(OptionTable.RECONFIG_ENABLED)) {
             return options;
         }
@@ -200,11 +185,11 @@ final class OptionMapper {
         if (kept == null || kept.version() <= told.version() || !kept.members().containsKey(options.serverId())) {
             return options;
         }
-        return options.withMembers(Members.of(kept), options.serverId());
+        return options.withEnsembleConfig(kept, options.serverId());
     }
 
     /** Returns where this server accepts other members: at the address of its server entry, or at all addresses. */
-    static Endpoint peerEndpoint(ServerOptions options, MemberConfig self, int port) {
+    static Endpoint peerEndpoint(ServerOptions options, EnsembleMember self, int port) {
         return new Endpoint(options.get(OptionTable.QUORUM_LISTEN_ON_ALL_IPS) ? "" : self.host(), port);
     }
 
@@ -214,7 +199,7 @@ final class OptionMapper {
         if (!secret.isEmpty()) {
             return SessionPasswords.keyed(secret.getBytes(StandardCharsets.UTF_8));
         }
-        return options.members().isPresent()
+        return options.ensembleConfig().isPresent()
                 ? SessionPasswords.apacheCompatible()
                 : SessionPasswords.keyed(SessionSecret.readOrCreate(options.dataDir()));
     }
@@ -272,8 +257,8 @@ final class OptionMapper {
 
     /** Returns the host names of all members, so that an operator can use them in addresses. */
     private static Set<String> hostNames(ServerOptions options) {
-        return options.members().stream()
-                .flatMap(members -> members.byId().values().stream())
+        return options.ensembleConfig().stream()
+                .flatMap(ensemble -> ensemble.members().values().stream())
                 .map(member -> member.host().toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet());
     }

@@ -40,7 +40,7 @@ final class PeerSecurityMapper {
      * @throws InvalidOptionException if options contradict each other; the message names them
      */
     static void check(ServerOptions options) {
-        if (options.members().isEmpty()) {
+        if (options.ensembleConfig().isEmpty()) {
             return;
         }
         if (usesTls(options)) {

@@ -1,5 +1,7 @@
 package dev.baton.server;
 
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.net.admin.Setting;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,14 +24,17 @@ public final class ServerOptions {
     public static final ServerOptions DEFAULT = new ServerOptions(Map.of(), null, NO_ID, null);
 
     private final Map<ServerOption<?>, Object> values;
-    private final @Nullable Members members;
+    private final @Nullable EnsembleConfig ensembleConfig;
     private final long serverId;
     private final @Nullable Path configFile;
 
     private ServerOptions(
-            Map<ServerOption<?>, Object> values, @Nullable Members members, long serverId, @Nullable Path configFile) {
+            Map<ServerOption<?>, Object> values,
+            @Nullable EnsembleConfig ensembleConfig,
+            long serverId,
+            @Nullable Path configFile) {
         this.values = values;
-        this.members = members;
+        this.ensembleConfig = ensembleConfig;
         this.serverId = serverId;
         this.configFile = configFile;
     }
@@ -54,7 +59,7 @@ public final class ServerOptions {
     public <T> ServerOptions with(ServerOption<T> option, T value) {
         Map<ServerOption<?>, Object> changed = new LinkedHashMap<>(values);
         changed.put(option, option.validate(value));
-        return new ServerOptions(changed, members, serverId, configFile);
+        return new ServerOptions(changed, ensembleConfig, serverId, configFile);
     }
 
     /**
@@ -96,16 +101,17 @@ public final class ServerOptions {
     /**
      * Makes the server a member of an ensemble.
      *
-     * @param all every member, including this one
-     * @param self number of this member
-     * @throws InvalidOptionException if {@code all} has no member with this number
+     * @param config the configuration with every member, including this one. All members need the same
+     * @param ownServerId number of this member
+     * @throws InvalidOptionException if the configuration has no member with this number
      */
-    public ServerOptions withMembers(Members all, long self) {
-        if (!all.byId().containsKey(self)) {
-            throw new InvalidOptionException("There is no entry server." + self + " for this server, whose number is "
-                    + self + ". Allowed: " + all.byId().keySet() + ".");
+    public ServerOptions withEnsembleConfig(EnsembleConfig config, long ownServerId) {
+        if (!config.members().containsKey(ownServerId)) {
+            throw new InvalidOptionException(
+                    "There is no entry server." + ownServerId + " for this server, whose number is " + ownServerId
+                            + ". Allowed: " + config.members().keySet() + ".");
         }
-        return new ServerOptions(values, all, self, configFile);
+        return new ServerOptions(values, config, ownServerId, configFile);
     }
 
     /**
@@ -113,7 +119,7 @@ public final class ServerOptions {
      * ZooKeeper does. Without a file the server stores the new configuration in the data directory.
      */
     public ServerOptions withConfigFile(Path file) {
-        return new ServerOptions(values, members, serverId, file);
+        return new ServerOptions(values, ensembleConfig, serverId, file);
     }
 
     /** Returns the file that contained the options, if there is one. */
@@ -121,9 +127,9 @@ public final class ServerOptions {
         return Optional.ofNullable(configFile);
     }
 
-    /** Returns the members of the ensemble, or an empty value for a standalone server. */
-    public Optional<Members> members() {
-        return Optional.ofNullable(members);
+    /** Returns the configuration of the ensemble, or an empty value for a standalone server. */
+    public Optional<EnsembleConfig> ensembleConfig() {
+        return Optional.ofNullable(ensembleConfig);
     }
 
     /** Returns the number of this member in its ensemble, or 0 for a standalone server. */
@@ -179,19 +185,19 @@ public final class ServerOptions {
     }
 
     private ServerOptions withOwnEntry() {
-        return members == null ? this : withClientAddressOf(members.member(serverId));
+        return ensembleConfig == null ? this : withClientAddressOf(ensembleConfig.member(serverId));
     }
 
     /**
      * Returns a copy with the client address of a member's entry. The copy keeps {@code clientPort} if the entry has no
      * port. It keeps {@code clientPortAddress} if the entry has no address.
      */
-    public ServerOptions withClientAddressOf(MemberConfig entry) {
-        if (entry.clientPort() == MemberConfig.NO_PORT) {
+    public ServerOptions withClientAddressOf(EnsembleMember entry) {
+        if (entry.clientPort() == EnsembleMember.NO_PORT) {
             return this;
         }
         ServerOptions moved = withClientPort(entry.clientPort());
-        return entry.hasClientHost() ? moved.with(OptionTable.CLIENT_PORT_ADDRESS, entry.clientHost()) : moved;
+        return entry.clientHost().isEmpty() ? moved : moved.with(OptionTable.CLIENT_PORT_ADDRESS, entry.clientHost());
     }
 
     /** Returns the length of a tick. */
@@ -264,9 +270,9 @@ public final class ServerOptions {
                         .append('\n');
             }
         }
-        if (members != null) {
+        if (ensembleConfig != null) {
             out.append("# this is server.").append(serverId).append('\n');
-            members.lines().forEach(line -> out.append(line).append('\n'));
+            ensembleConfig.lines().forEach(line -> out.append(line).append('\n'));
         }
         return out.toString();
     }

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.data.Acl;
 import dev.baton.data.ErrorCode;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.GetChildren;
 import dev.baton.wire.op.Sync;
@@ -37,8 +39,8 @@ final class ChangingEnsemble implements AutoCloseable {
 
     private final Path dir;
     private final List<PortReservation> ports = new ArrayList<>();
-    private final SortedMap<Long, MemberConfig> members = new TreeMap<>();
-    private final SortedMap<Long, Members> lists = new TreeMap<>();
+    private final SortedMap<Long, EnsembleMember> members = new TreeMap<>();
+    private final SortedMap<Long, EnsembleConfig> lists = new TreeMap<>();
     private final SortedMap<Long, BatonServer> running = new TreeMap<>();
 
     ChangingEnsemble(Path dir) {
@@ -51,9 +53,10 @@ final class ChangingEnsemble implements AutoCloseable {
         return port.port();
     }
 
-    MemberConfig member(long id) {
+    EnsembleMember member(long id) {
         return members.computeIfAbsent(
-                id, unknown -> MemberConfig.of(id, "127.0.0.1", port(), port()).withClientAddress("127.0.0.1", port()));
+                id,
+                unknown -> EnsembleMember.of(id, "127.0.0.1", port(), port()).withClientAddress("127.0.0.1", port()));
     }
 
     /** Gives a member another address. Existing lists keep the old one. */
@@ -61,8 +64,8 @@ final class ChangingEnsemble implements AutoCloseable {
         members.remove(id);
     }
 
-    Members list(long... ids) {
-        return Members.of(LongStream.of(ids).mapToObj(this::member).toList());
+    EnsembleConfig list(long... ids) {
+        return EnsembleConfig.of(LongStream.of(ids).mapToObj(this::member).toList());
     }
 
     Path dataDir(long id) {
@@ -103,9 +106,9 @@ final class ChangingEnsemble implements AutoCloseable {
         start(id, lists.get(id), options -> options);
     }
 
-    void start(long id, Members listed, UnaryOperator<ServerOptions> settings) {
+    void start(long id, EnsembleConfig listed, UnaryOperator<ServerOptions> settings) {
         lists.put(id, listed);
-        running.put(id, BatonServer.start(settings.apply(options(id)).withMembers(listed, id)));
+        running.put(id, BatonServer.start(settings.apply(options(id)).withEnsembleConfig(listed, id)));
     }
 
     void stop(long... ids) {

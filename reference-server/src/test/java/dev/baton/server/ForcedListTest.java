@@ -53,7 +53,7 @@ class ForcedListTest {
     }
 
     private void start(UnaryOperator<ServerOptions> settings, long... ids) {
-        Members list = ensemble.list(ids);
+        EnsembleConfig list = ensemble.list(ids);
         for (long id : ids) {
             ensemble.start(id, list, settings);
         }
@@ -81,7 +81,7 @@ class ForcedListTest {
 
     /** Waits until all members show the same list, with the same version, and the addresses of these members. */
     private void awaitAgreement(long... ids) {
-        EnsembleConfig expected = ensemble.list(ids).ensembleConfig();
+        EnsembleConfig expected = ensemble.list(ids);
         for (long id : ids) {
             await("the list that member " + id + " shows")
                     .atMost(ChangingEnsemble.LIMIT)
@@ -107,7 +107,7 @@ class ForcedListTest {
         UnaryOperator<ServerOptions> settings = reconfigurable(reconfigEnabled);
         start(forced(settings), FORCED);
         awaitAgreement(FORCED);
-        Members list = ensemble.list(FORCED);
+        EnsembleConfig list = ensemble.list(FORCED);
         for (long id : FORCED) {
             ensemble.stop(id);
             ensemble.start(id, list, settings);

@@ -3,6 +3,7 @@ package dev.baton.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.net.Endpoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,20 +16,20 @@ class OptionMapperTest {
     @TempDir
     Path dir;
 
-    private static Members members(String own) {
-        return Members.of(
-                List.of(MemberConfig.parse(1, own), MemberConfig.parse(2, "b:1:2"), MemberConfig.parse(3, "c:1:2")));
+    private static EnsembleConfig members(String own) {
+        return EnsembleConfig.of(List.of(
+                EnsembleMember.parse(1, own), EnsembleMember.parse(2, "b:1:2"), EnsembleMember.parse(3, "c:1:2")));
     }
 
     private ServerOptions told(String own) {
         return ServerOptions.DEFAULT
                 .withDataDir(dir)
                 .with(OptionTable.RECONFIG_ENABLED, true)
-                .withMembers(members(own), 1);
+                .withEnsembleConfig(members(own), 1);
     }
 
     private void keep(String own) throws IOException {
-        EnsembleConfig moved = members(own).ensembleConfig().withVersion(0x100000001L);
+        EnsembleConfig moved = members(own).withVersion(0x100000001L);
         OptionMapper.configFiles(told(own)).activate(moved, true);
     }
 

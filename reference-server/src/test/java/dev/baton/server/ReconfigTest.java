@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.data.Acl;
 import dev.baton.data.ErrorCode;
 import dev.baton.server.ServerStatus.Role;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.wire.op.Auth;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Exists;
@@ -57,7 +59,7 @@ class ReconfigTest {
     Path dir;
 
     private final List<PortReservation> ports = new ArrayList<>();
-    private final SortedMap<Long, MemberConfig> members = new ConcurrentSkipListMap<>();
+    private final SortedMap<Long, EnsembleMember> members = new ConcurrentSkipListMap<>();
     private final SortedMap<Long, BatonServer> running = new TreeMap<>();
 
     @AfterEach
@@ -66,25 +68,25 @@ class ReconfigTest {
         ports.forEach(PortReservation::close);
     }
 
-    private MemberConfig member(long id) {
+    private EnsembleMember member(long id) {
         return members.computeIfAbsent(id, this::somewhere);
     }
 
-    private MemberConfig somewhere(long id) {
+    private EnsembleMember somewhere(long id) {
         int[] own = new int[3];
         for (int i = 0; i < own.length; i++) {
             PortReservation port = PortReservation.open();
             ports.add(port);
             own[i] = port.port();
         }
-        return MemberConfig.of(id, "127.0.0.1", own[0], own[1]).withClientAddress("127.0.0.1", own[2]);
+        return EnsembleMember.of(id, "127.0.0.1", own[0], own[1]).withClientAddress("127.0.0.1", own[2]);
     }
 
-    private Members of(long... ids) {
-        return Members.of(LongStream.of(ids).mapToObj(this::member).toList());
+    private EnsembleConfig of(long... ids) {
+        return EnsembleConfig.of(LongStream.of(ids).mapToObj(this::member).toList());
     }
 
-    private void start(long id, Members told) {
+    private void start(long id, EnsembleConfig told) {
         running.put(
                 id,
                 BatonServer.start(ServerOptions.DEFAULT
@@ -100,7 +102,7 @@ class ReconfigTest {
                         .with(OptionTable.RECONFIG_ENABLED, true)
                         .with(OptionTable.SUPER_DIGEST, SUPER_DIGEST)
                         .with(OptionTable.SESSION_SECRET, "the same on all of them")
-                        .withMembers(told, id)));
+                        .withEnsembleConfig(told, id)));
     }
 
     private void kill(long id) {
@@ -191,7 +193,7 @@ class ReconfigTest {
         private void run() {
             int number = 0;
             for (int next = 0; !stopsWithin(EnsembleWriters.RETRY_MILLIS); next++) {
-                List<MemberConfig> all = List.copyOf(members.values());
+                List<EnsembleMember> all = List.copyOf(members.values());
                 try (RawClient client =
                         RawClient.session(all.get(next % all.size()).clientPort())) {
                     while (!stopsWithin(EnsembleWriters.PAUSE_MILLIS)) {
@@ -232,7 +234,7 @@ class ReconfigTest {
     @Test
     void growsToFiveAndShrinksToThreeUnderLoad() throws Exception {
         LongStream.rangeClosed(1, 5).forEach(this::member);
-        Members first = of(1, 2, 3);
+        EnsembleConfig first = of(1, 2, 3);
         for (long id = 1; id <= 3; id++) {
             start(id, first);
         }
@@ -277,7 +279,11 @@ class ReconfigTest {
                         .hasSizeGreaterThanOrEqualTo(3);
             }
             start(again, of(1, 2, 3, again));
-            assertThat(running.get(again).options().members().orElseThrow().voters())
+            assertThat(running.get(again)
+                            .options()
+                            .ensembleConfig()
+                            .orElseThrow()
+                            .voters())
                     .containsExactlyElementsOf(new TreeSet<>(stay));
             await().atMost(LIMIT).until(() -> running.get(again).status().isServing());
             load.awaitProgress();
@@ -324,9 +330,9 @@ class ReconfigTest {
     }
 
     /** Changes all ports of a member, whether it runs or not, and returns its former entry. */
-    private MemberConfig move(long id, long through) throws IOException {
-        MemberConfig before = member(id);
-        MemberConfig after = somewhere(id);
+    private EnsembleMember move(long id, long through) throws IOException {
+        EnsembleMember before = member(id);
+        EnsembleMember after = somewhere(id);
         try (RawClient client = connect(through)) {
             becomeSuper(client);
             Reconfig.Request request = new Reconfig.Request(after.toString(), null, null, -1);
@@ -336,7 +342,7 @@ class ReconfigTest {
         return before;
     }
 
-    private void awaitMoved(long id, MemberConfig before) {
+    private void awaitMoved(long id, EnsembleMember before) {
         await().atMost(LIMIT)
                 .until(() -> running.get(id).clientPort() == member(id).clientPort());
         assertThatThrownBy(() -> RawClient.session(before.clientPort())).isInstanceOf(IOException.class);
@@ -351,7 +357,7 @@ class ReconfigTest {
 
     @Test
     void movesAllMembersUnderLoad() throws Exception {
-        Members first = of(1, 2, 3);
+        EnsembleConfig first = of(1, 2, 3);
         for (long id = 1; id <= 3; id++) {
             start(id, first);
         }
@@ -398,7 +404,7 @@ class ReconfigTest {
     @ValueSource(longs = {1, 3})
     @EnabledIfSystemProperty(named = "baton.full", matches = "true")
     void aStoppedMemberFindsMovedMembers(long sleeper) throws Exception {
-        Members first = of(1, 2, 3);
+        EnsembleConfig first = of(1, 2, 3);
         for (long id = 1; id <= 3; id++) {
             start(id, first);
         }
@@ -408,7 +414,7 @@ class ReconfigTest {
         for (long id = 1; id <= 3; id++) {
             boolean own = sleeper == 1;
             if ((id == sleeper) == own) {
-                MemberConfig before = move(id, sleeper == 1 ? 2 : 1);
+                EnsembleMember before = move(id, sleeper == 1 ? 2 : 1);
                 if (id != sleeper) {
                     await().atMost(LIMIT)
                             .until(() -> running.values().stream()
@@ -428,7 +434,7 @@ class ReconfigTest {
     /** The first member has three of four votes and is a quorum alone. The third one has no vote and never leads. */
     @Test
     void weightsDetermineTheQuorum() throws IOException {
-        Members weighted = of(1, 2, 3)
+        EnsembleConfig weighted = of(1, 2, 3)
                 .withGroups(
                         new TreeMap<>(java.util.Map.of(1L, new TreeSet<>(List.of(1L, 2L, 3L)))),
                         new TreeMap<>(java.util.Map.of(1L, 3L, 2L, 1L, 3L, 0L)));

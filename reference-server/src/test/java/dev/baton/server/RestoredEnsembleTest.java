@@ -81,8 +81,8 @@ class RestoredEnsembleTest {
         live.stop(1, 2, 3);
         AtomicInteger packets = new AtomicInteger();
         for (long id = 1; id <= 3; id++) {
-            trap(live.member(id).entry().quorumPort(), packets);
-            trap(live.member(id).entry().electionPort(), packets);
+            trap(live.member(id).quorumPort(), packets);
+            trap(live.member(id).electionPort(), packets);
         }
         startRestored();
         assertThat(restored.children(1)).hasSize(6);

@@ -2,6 +2,7 @@ package dev.baton.server;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.baton.server.ensemble.EnsembleConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -177,7 +178,7 @@ class RollingListChangeTest {
         startDynamic(THREE);
         ensemble.stop(THREE);
         long[] replaced = {1, 4, 5};
-        Members list = ensemble.list(replaced);
+        EnsembleConfig list = ensemble.list(replaced);
         for (long id : replaced) {
             ensemble.start(id, list, options -> options.with(OptionTable.FORCE_MEMBERS, true));
         }
@@ -198,7 +199,7 @@ class RollingListChangeTest {
         startDynamic(THREE);
         ensemble.stop(THREE);
         long[] replaced = {1, 4, 5};
-        Members list = ensemble.list(replaced);
+        EnsembleConfig list = ensemble.list(replaced);
         ensemble.start(
                 1,
                 list,

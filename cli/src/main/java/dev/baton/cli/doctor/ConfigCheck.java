@@ -93,7 +93,7 @@ final class ConfigCheck {
             }
         }
         try {
-            EnsembleConfig.checkNumbers(members.stream().map(Member::id).toList());
+            EnsembleConfig.checkServerIds(members.stream().map(Member::id).toList());
         } catch (IllegalArgumentException e) {
             findings.add(Finding.error("members", String.valueOf(e.getMessage())));
         }

@@ -14,9 +14,9 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.server.AdminOptions;
 import dev.baton.server.BatonServer;
-import dev.baton.server.MemberConfig;
-import dev.baton.server.Members;
 import dev.baton.server.ServerOptions;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -98,7 +98,7 @@ class RestartCommandTest {
     @Test
     void theFormerLeaderRestartsAfterTheOthersAreInSyncAgain() throws IOException, InterruptedException {
         Path events = dir.resolve("events");
-        Members members = Members.of(List.of(memberConfig(1), memberConfig(2)));
+        EnsembleConfig members = EnsembleConfig.of(List.of(memberConfig(1), memberConfig(2)));
         AtomicReference<BatonServer> follower = new AtomicReference<>(start(members, 1));
         AtomicInteger probesWithoutFollower = new AtomicInteger();
         HttpServer admin = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -144,19 +144,19 @@ class RestartCommandTest {
         return new MemberState(new ServerAddress(host, 2181), member, Map.of("Mode", "follower"), null, Map.of(), null);
     }
 
-    private static MemberConfig memberConfig(int id) throws IOException {
+    private static EnsembleMember memberConfig(int id) throws IOException {
         try (ServerSocket quorum = new ServerSocket(0);
                 ServerSocket election = new ServerSocket(0);
                 ServerSocket client = new ServerSocket(0)) {
-            return MemberConfig.of(id, "127.0.0.1", quorum.getLocalPort(), election.getLocalPort())
+            return EnsembleMember.of(id, "127.0.0.1", quorum.getLocalPort(), election.getLocalPort())
                     .withClientAddress("127.0.0.1", client.getLocalPort());
         }
     }
 
-    private BatonServer start(Members members, int id) {
+    private BatonServer start(EnsembleConfig members, int id) {
         return BatonServer.start(ServerOptions.DEFAULT
                 .withDataDir(dir.resolve(Integer.toString(id)))
-                .withMembers(members, id)
+                .withEnsembleConfig(members, id)
                 .withClientAddressOf(members.member(id)));
     }
 

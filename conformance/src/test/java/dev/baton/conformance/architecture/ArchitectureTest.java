@@ -6,6 +6,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.baton.server.ensemble.EnsembleConfig;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
@@ -87,6 +88,23 @@ class ArchitectureTest {
                 .map(java.lang.reflect.Method::getName)
                 .toList();
         assertThat(rules().map(arguments -> (String) arguments.get()[0])).containsExactlyInAnyOrderElementsOf(declared);
+    }
+
+    /** All other code passes the value on. */
+    @Test
+    void theConfigurationIsParsedOnlyWhereTextEnters() {
+        assertThat(PRODUCT.get(EnsembleConfig.class)
+                        .getMethod("parse", String.class)
+                        .getAccessesToSelf())
+                .extracting(access -> access.getOriginOwner().getSimpleName())
+                .containsOnly(
+                        "ConfigFiles",
+                        "EnsembleFile",
+                        "Notification",
+                        "LogEntry",
+                        "ConfigZnode",
+                        "ReconfigParser",
+                        "Restore");
     }
 
     /** Checks that the rules find classes to check. */

@@ -112,6 +112,7 @@ record PackageMap(String root) {
                 "recipes.node",
                 "recipes.config",
                 "server",
+                "server.ensemble",
                 "testing",
                 "testing.containers",
                 "testing.history"));

@@ -71,7 +71,7 @@ class ModulesIT {
                             "dev.baton.recipes.lock",
                             "dev.baton.recipes.queue",
                             "dev.baton.recipes.semaphore"),
-            "dev.baton.server.core", Set.of(),
+            "dev.baton.server.core", Set.of("dev.baton.server.ensemble"),
             "dev.baton.server", Set.of("dev.baton.server"));
 
     private static final List<Class<?>> LIBRARIES = List.of(

@@ -1,5 +1,6 @@
 package dev.baton.server.backup;
 
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.file.StoredHistory;
 import dev.baton.server.storage.StorageException;
 import dev.baton.server.zab.identity.EnsembleRecord;
@@ -222,12 +223,13 @@ public record Backup(Path file, Manifest manifest) {
             snapshot.end(checksums);
             long last = writeLog(history, base.zxid(), zip, checksums);
             EnsembleRecord ensemble = history.ensemble();
+            EnsembleConfig active = ensemble == null ? null : ensemble.active();
             Manifest manifest = new Manifest(
                     now,
                     base.zxid(),
                     last,
                     ensemble == null ? "none" : ensemble.id().toString(),
-                    ensemble == null ? "" : ensemble.members(),
+                    active == null ? "" : active.text(),
                     checksums);
             writeManifest(zip, manifest);
             return manifest;

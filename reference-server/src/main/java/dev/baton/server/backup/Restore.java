@@ -74,9 +74,9 @@ public final class Restore {
         requireEmpty(dir);
         EnsembleRecord ensemble = newEnsemble(epoch);
         for (EnsembleMember member : config.members().values()) {
-            Path dataDir = dir.resolve(Long.toString(member.id()));
+            Path dataDir = dir.resolve(Long.toString(member.serverId()));
             StoredHistory.create(dataDir, tree.tree(), epoch, ensemble);
-            Files.writeString(dataDir.resolve("myid"), member.id() + "\n", StandardCharsets.US_ASCII);
+            Files.writeString(dataDir.resolve("myid"), member.serverId() + "\n", StandardCharsets.US_ASCII);
         }
         return lines;
     }
@@ -85,7 +85,7 @@ public final class Restore {
     private static EnsembleRecord newEnsemble(long epoch) {
         long id = new SecureRandom().nextLong() | 1;
         return new EnsembleRecord(
-                new EnsembleId(id, EnsembleId.CONFIRMED), EnsembleRecord.NOT_ALONE, "", "", "", Zxid.of(epoch, 0));
+                new EnsembleId(id, EnsembleId.CONFIRMED), EnsembleRecord.NOT_ALONE, null, null, "", Zxid.of(epoch, 0));
     }
 
     private static void requireEmpty(Path dir) throws IOException {

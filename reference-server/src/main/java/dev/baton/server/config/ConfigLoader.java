@@ -2,13 +2,12 @@ package dev.baton.server.config;
 
 import dev.baton.server.AuthOptions;
 import dev.baton.server.InvalidOptionException;
-import dev.baton.server.MemberConfig;
-import dev.baton.server.Members;
 import dev.baton.server.OptionTable;
 import dev.baton.server.PeerOptions;
 import dev.baton.server.SecurityOptions;
 import dev.baton.server.ServerOption;
 import dev.baton.server.ServerOptions;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.ConfigFiles;
 import dev.baton.server.file.ConfigText;
@@ -43,7 +42,7 @@ public final class ConfigLoader {
     private final List<String> problems = new ArrayList<>();
     private final boolean strict;
     private ServerOptions options = ServerOptions.DEFAULT;
-    private final MembersReader members = new MembersReader(problems);
+    private final EnsembleConfig.Builder members = new EnsembleConfig.Builder();
 
     private ConfigLoader(boolean strict) {
         this.strict = strict;
@@ -79,7 +78,7 @@ public final class ConfigLoader {
         propertiesWithoutEffect(system);
         readDynamicFile();
         useMembers();
-        if (options.members().isEmpty() && problems.isEmpty()) {
+        if (options.ensembleConfig().isEmpty() && problems.isEmpty()) {
             myId(false);
         }
         if (problems.isEmpty()) {
@@ -119,7 +118,7 @@ public final class ConfigLoader {
         String lines =
                 entries.stream().map(entry -> Integer.toString(entry.line())).collect(Collectors.joining(", "));
         String where = "Option " + key + ": is on several lines of " + file + ": " + lines + ". ";
-        if (MembersReader.takes(key)) {
+        if (EnsembleConfig.Builder.isMemberKey(key)) {
             problems.add(where + "Give each entry its own number, and remove the others.");
         } else {
             warnings.add(where + "Only the last one counts. Remove the others.");
@@ -131,10 +130,18 @@ public final class ConfigLoader {
         ServerOption<?> option = byKey.get(key);
         if (option != null && !key.startsWith(AUTH_PROVIDER)) {
             set(option, value);
-        } else if (MembersReader.takes(key)) {
-            members.entry(key, value);
+        } else if (EnsembleConfig.Builder.isMemberKey(key)) {
+            addToEnsemble(key, value);
         } else {
             foreign(fileKey, key, value);
+        }
+    }
+
+    private void addToEnsemble(String key, String value) {
+        try {
+            members.add(key, value);
+        } catch (IllegalArgumentException e) {
+            problems.add(e.getMessage());
         }
     }
 
@@ -230,13 +237,12 @@ public final class ConfigLoader {
             return;
         }
         try {
-            members.version(ConfigFiles.versionOf(Path.of(name)));
+            // The version in the name counts if the file has no entry for it.
+            addToEnsemble("version", Long.toHexString(ConfigFiles.versionOf(Path.of(name))));
             readFile(Path.of(name)).forEach(entry -> {
                 String key = entry.key();
-                if (MembersReader.takes(key)) {
-                    members.entry(key, entry.value());
-                } else if (key.equals("version")) {
-                    members.version(key, entry.value());
+                if (EnsembleConfig.Builder.isMemberKey(key) || key.equals("version")) {
+                    addToEnsemble(key, entry.value());
                 } else {
                     problems.add("Option " + key + ": is not allowed in " + name
                             + ". Allowed: server, group and weight entries, and version.");
@@ -255,13 +261,17 @@ public final class ConfigLoader {
         if (members.isEmpty()) {
             return;
         }
-        Members all = members.finish();
-        if (all == null) {
+        EnsembleConfig all;
+        try {
+            all = members.build();
+        } catch (IllegalArgumentException e) {
+            problems.add(e.getMessage());
             return;
         }
-        if (all.byId().size() == 1 && options.get(OptionTable.STANDALONE_ENABLED)) {
-            MemberConfig only = all.member(all.byId().firstKey());
-            warnings.add("Option server." + only.id() + ": there is no other entry, so this is a standalone server.");
+        if (all.members().size() == 1 && options.get(OptionTable.STANDALONE_ENABLED)) {
+            EnsembleMember only = all.member(all.members().firstKey());
+            warnings.add(
+                    "Option server." + only.serverId() + ": there is no other entry, so this is a standalone server.");
             if (fitsClientPort(only)) {
                 options = options.withClientAddressOf(only);
             }
@@ -272,7 +282,7 @@ public final class ConfigLoader {
             return;
         }
         try {
-            options = options.withMembers(all, self);
+            options = options.withEnsembleConfig(all, self);
         } catch (InvalidOptionException e) {
             problems.add(e.getMessage());
             return;
@@ -282,13 +292,13 @@ public final class ConfigLoader {
         }
     }
 
-    private void warnOf(Members all, long self) {
+    private void warnOf(EnsembleConfig all, long self) {
         int voters = all.voters().size();
         if (voters % 2 == 0) {
             warnings.add("There are " + voters + " participants, which tolerate no more failures than " + (voters - 1)
                     + ". Use an odd number.");
         }
-        boolean observer = all.observers().contains(self);
+        boolean observer = all.isObserver(self);
         if (options.isSet(OptionTable.PEER_TYPE)
                 && observer != options.get(OptionTable.PEER_TYPE).equals("observer")) {
             warnings.add("Option peerType: the entry server." + self + " has another role and overrides it.");
@@ -305,14 +315,14 @@ public final class ConfigLoader {
      * Returns whether the server entry and {@code clientPort} name the same port. It also returns true if one of them
      * names none.
      */
-    private boolean fitsClientPort(MemberConfig self) {
+    private boolean fitsClientPort(EnsembleMember self) {
         int port = self.clientPort();
-        if (port == MemberConfig.NO_PORT
+        if (port == EnsembleMember.NO_PORT
                 || !options.isSet(OptionTable.CLIENT_PORT)
                 || options.get(OptionTable.CLIENT_PORT) == port) {
             return true;
         }
-        problems.add("Options clientPort and server." + self.id() + ": they have different client ports, "
+        problems.add("Options clientPort and server." + self.serverId() + ": they have different client ports, "
                 + options.get(OptionTable.CLIENT_PORT) + " and " + port + ". Remove one.");
         return false;
     }

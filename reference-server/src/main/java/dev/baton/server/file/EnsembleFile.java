@@ -1,5 +1,6 @@
 package dev.baton.server.file;
 
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.storage.StorageException;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.EnsembleRecord;
@@ -65,7 +66,7 @@ final class EnsembleFile {
         }
         try {
             return parse(Files.readAllLines(file, StandardCharsets.UTF_8));
-        } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
+        } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
             throw new StorageException(
                     "File " + file + " cannot be understood (" + e.getMessage()
                             + "). Restore it from a backup, or remove"
@@ -110,16 +111,22 @@ final class EnsembleFile {
         return new EnsembleRecord(
                 new EnsembleId(id, epoch),
                 aloneSince,
-                String.join("\n", members),
-                String.join("\n", proposed),
+                parseConfig(members),
+                parseConfig(proposed),
                 name,
                 copiedUpTo,
                 reported);
     }
 
+    private static @Nullable EnsembleConfig parseConfig(List<String> lines) {
+        return lines.isEmpty() ? null : EnsembleConfig.parse(String.join("\n", lines));
+    }
+
     /** Replaces the file. */
     void save(EnsembleRecord ensemble) throws IOException {
         EnsembleId id = ensemble.id();
+        EnsembleConfig active = ensemble.active();
+        EnsembleConfig pending = ensemble.pending();
         String text = ID + Long.toHexString(id.value()) + "\n" + EPOCH
                 + (id.isConfirmed() ? CONFIRMED : Long.toString(id.epoch())) + "\n"
                 + (ensemble.isAlone() ? ALONE_SINCE + Long.toHexString(ensemble.aloneSince()) + "\n" : "")
@@ -130,8 +137,8 @@ final class EnsembleFile {
                                 + entry.getValue().epoch() + ":"
                                 + Long.toHexString(entry.getValue().zxid()) + "\n")
                         .collect(Collectors.joining())
-                + ensemble.members() + "\n"
-                + (ensemble.proposed().isEmpty() ? "" : PROPOSED + "\n" + ensemble.proposed() + "\n");
+                + (active == null ? "" : active.text()) + "\n"
+                + (pending == null ? "" : PROPOSED + "\n" + pending.text() + "\n");
         Path tmp = dir.resolve(NAME + ".tmp");
         try (FileChannel channel = opener.open(
                 tmp, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {

@@ -22,7 +22,7 @@ final class StartLine {
                 + " jdk=" + Runtime.version()
                 + " heapMiB=" + Runtime.getRuntime().maxMemory() / MEBIBYTE
                 + " pid=" + ProcessHandle.current().pid()
-                + " member=" + (options.members().isPresent() ? options.serverId() : "standalone")
+                + " member=" + (options.ensembleConfig().isPresent() ? options.serverId() : "standalone")
                 + " dataDir=" + options.dataDir().toAbsolutePath()
                 + (options.get(OptionTable.DATA_LOG_DIR).isEmpty() ? "" : " dataLogDir=" + options.dataLogDir())
                 + " config=" + (config == null ? "none" : config.toAbsolutePath());

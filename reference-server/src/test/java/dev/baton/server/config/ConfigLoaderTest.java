@@ -165,7 +165,7 @@ class ConfigLoaderTest {
     void aSingleServerEntryIsStandalone() throws IOException {
         LoadedConfig loaded = load("server.1=localhost:2888:3888;0.0.0.0:2199");
 
-        assertThat(loaded.options().members()).isEmpty();
+        assertThat(loaded.options().ensembleConfig()).isEmpty();
         assertThat(loaded.options().get(OptionTable.CLIENT_PORT)).isEqualTo(2199);
         assertThat(loaded.options().clientHost()).isEmpty();
         assertThat(loaded.warnings())

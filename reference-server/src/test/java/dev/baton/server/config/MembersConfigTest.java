@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.server.InvalidOptionException;
-import dev.baton.server.MemberConfig;
-import dev.baton.server.Members;
 import dev.baton.server.PeerOptions;
 import dev.baton.server.ServerOptions;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,8 +47,8 @@ class MembersConfigTest {
                 .hasMessage(message);
     }
 
-    private static Members membersOf(LoadedConfig loaded) {
-        return loaded.options().members().orElseThrow();
+    private static EnsembleConfig membersOf(LoadedConfig loaded) {
+        return loaded.options().ensembleConfig().orElseThrow();
     }
 
     /** Editors of Windows write such files. If dataDir lost its name, the server would start without its data. */
@@ -62,7 +62,7 @@ class MembersConfigTest {
                         + "server.3=zoo3:2888:3888\r\n");
         LoadedConfig loaded = ConfigLoader.load(file, new Properties(), true);
         assertThat(loaded.options().dataDir()).isEqualTo(data);
-        assertThat(loaded.options().members()).isPresent();
+        assertThat(loaded.options().ensembleConfig()).isPresent();
         assertThat(loaded.warnings()).isEmpty();
     }
 
@@ -92,15 +92,15 @@ class MembersConfigTest {
                 "server.3=[fe80::1]:2888:3888;[::1]:2182",
                 "server.10=zoo4:2888:3888:observer");
 
-        Members members = membersOf(loaded);
+        EnsembleConfig members = membersOf(loaded);
         assertThat(loaded.options().serverId()).isEqualTo(2);
         assertThat(loaded.warnings()).isEmpty();
         assertThat(members.voters()).containsExactly(1L, 2L, 3L);
         assertThat(members.observers()).containsExactly(10L);
         assertThat(loaded.options().clientPort()).isEqualTo(2181);
         assertThat(loaded.options().clientHost()).isEmpty();
-        assertThat(members.byId().get(3L))
-                .isEqualTo(MemberConfig.of(3, "fe80::1", 2888, 3888).withClientAddress("::1", 2182));
+        assertThat(members.members().get(3L))
+                .isEqualTo(EnsembleMember.of(3, "fe80::1", 2888, 3888).withClientAddress("::1", 2182));
         assertThat(members.text()).isEqualTo("""
             server.1=zoo1:2888:3888:participant
             server.2=zoo2:2888:3888:participant;0.0.0.0:2181
@@ -112,7 +112,7 @@ class MembersConfigTest {
 
     @Test
     void readsGroupsAndWeights() throws IOException {
-        Members members = membersOf(load(
+        EnsembleConfig members = membersOf(load(
                 "server.1=a:1:2",
                 "server.2=b:1:2",
                 "server.3=c:1:2",

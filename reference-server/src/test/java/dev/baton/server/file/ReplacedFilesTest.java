@@ -2,6 +2,7 @@ package dev.baton.server.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.storage.StorageOp;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.EnsembleRecord;
@@ -117,8 +118,8 @@ class ReplacedFilesTest {
                 new EnsembleRecord(
                         new EnsembleId(9, EnsembleId.CONFIRMED),
                         EnsembleRecord.NOT_ALONE,
-                        "server.1=a:1:2:participant\nversion=100000000",
-                        "server.2=b:1:2:participant\nversion=200000000",
+                        EnsembleConfig.parse("server.1=a:1:2:participant\nversion=100000000"),
+                        EnsembleConfig.parse("server.2=b:1:2:participant\nversion=200000000"),
                         "restore test",
                         42));
         for (EnsembleRecord record : records) {

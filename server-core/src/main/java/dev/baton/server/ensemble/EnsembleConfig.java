@@ -1,9 +1,5 @@
 package dev.baton.server.ensemble;
 
-import dev.baton.server.quorum.HierarchicalQuorum;
-import dev.baton.server.quorum.MajorityQuorum;
-import dev.baton.server.quorum.Membership;
-import dev.baton.server.quorum.QuorumVerifier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -16,7 +12,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * One version of an ensemble's configuration: its members, and how they decide. Immutable.
+ * One version of an ensemble's configuration: its members, and how they decide. Immutable. Two configurations are equal
+ * if they have the same {@link #text()}.
  *
  * @param members every member, by its number
  * @param groups voters by group, empty if a plain majority decides
@@ -40,17 +37,28 @@ public record EnsembleConfig(
     public EnsembleConfig {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
         groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
-        weights = Collections.unmodifiableSortedMap(new TreeMap<>(weights));
-        checkNumbers(members.keySet());
+        checkServerIds(members.keySet());
         checkPorts(members.values());
         checkGroups(members, groups, weights);
+        weights = new TreeMap<>(weights);
+        for (EnsembleMember member : members.values()) {
+            if (member.voter()) {
+                // Weight 1 is the default, so an entry with it must not make two configurations differ.
+                weights.remove(member.serverId(), 1L);
+            }
+        }
+        weights = Collections.unmodifiableSortedMap(weights);
     }
 
-    /** Returns a configuration with these members, in which a majority of the voters decides. */
-    public static EnsembleConfig of(Collection<EnsembleMember> entries, long version) {
+    /**
+     * Returns a configuration with these members and version 0, in which a majority of the voters decides.
+     *
+     * @throws IllegalArgumentException if the members cannot form an ensemble
+     */
+    public static EnsembleConfig of(Collection<EnsembleMember> entries) {
         SortedMap<Long, EnsembleMember> members = new TreeMap<>();
-        entries.forEach(entry -> members.put(entry.id(), entry));
-        return new EnsembleConfig(members, new TreeMap<>(), new TreeMap<>(), version);
+        entries.forEach(entry -> members.put(entry.serverId(), entry));
+        return new EnsembleConfig(members, new TreeMap<>(), new TreeMap<>(), 0);
     }
 
     /**
@@ -60,39 +68,73 @@ public record EnsembleConfig(
      * @throws IllegalArgumentException with the error and the allowed values
      */
     public static EnsembleConfig parse(String text) {
-        SortedMap<Long, EnsembleMember> members = new TreeMap<>();
-        SortedMap<Long, SortedSet<Long>> groups = new TreeMap<>();
-        SortedMap<Long, Long> weights = new TreeMap<>();
-        long version = 0;
+        Builder builder = new Builder();
         for (String raw : text.split("[\\r\\n]+")) {
             String line = raw.trim();
             if (line.isEmpty() || line.startsWith("#")) {
                 continue;
             }
             int equals = line.indexOf('=');
-            String key = equals < 0 ? line : line.substring(0, equals).trim();
-            String value = equals < 0 ? "" : line.substring(equals + 1).trim();
-            if (key.startsWith(SERVER)) {
-                long id = number(key, key.substring(SERVER.length()), "a whole number behind the dot");
-                if (members.put(id, EnsembleMember.parse(id, value)) != null) {
-                    throw new IllegalArgumentException(
-                            "Option " + key + ": is there twice. Give each member its own number.");
-                }
-            } else if (key.startsWith(GROUP)) {
-                groups.put(
-                        number(key, key.substring(GROUP.length()), "a whole number behind the dot"), ids(key, value));
-            } else if (key.startsWith(WEIGHT)) {
-                weights.put(
-                        number(key, key.substring(WEIGHT.length()), "a whole number behind the dot"),
-                        number(key, value, "a whole number from 0"));
-            } else if (key.equals(VERSION)) {
-                version = version(value);
-            } else {
+            builder.add(
+                    equals < 0 ? line : line.substring(0, equals).trim(),
+                    equals < 0 ? "" : line.substring(equals + 1).trim());
+        }
+        return builder.build();
+    }
+
+    /** A reader of single entries, for a file that has other options too. After a wrong entry, it takes further ones. */
+    public static final class Builder {
+        private final SortedMap<Long, EnsembleMember> members = new TreeMap<>();
+        private final SortedMap<Long, SortedSet<Long>> groups = new TreeMap<>();
+        private final SortedMap<Long, Long> weights = new TreeMap<>();
+        private long version;
+
+        /** Creates a builder without entries. */
+        public Builder() {}
+
+        /** Returns whether the key is that of a server, group or weight entry. */
+        public static boolean isMemberKey(String key) {
+            return key.startsWith(SERVER) || key.startsWith(GROUP) || key.startsWith(WEIGHT);
+        }
+
+        /**
+         * Adds a server, group or weight entry, or sets the version.
+         *
+         * @throws IllegalArgumentException with the error and the allowed values
+         */
+        public void add(String key, String value) {
+            if (key.equals(VERSION)) {
+                version = parseVersion(value);
+                return;
+            }
+            if (!isMemberKey(key)) {
                 throw new IllegalArgumentException("Option " + key
                         + ": is not part of a configuration. Allowed: server, group and weight entries, and version.");
             }
+            long number = number(key, key.substring(key.indexOf('.') + 1), "a whole number after the dot");
+            if (key.startsWith(GROUP)) {
+                groups.put(number, ids(key, value));
+            } else if (key.startsWith(WEIGHT)) {
+                weights.put(number, number(key, value, "a whole number from 0"));
+            } else if (members.put(number, EnsembleMember.parse(number, value)) != null) {
+                throw new IllegalArgumentException(
+                        "Option " + key + ": member " + number + " has another entry too. Remove one.");
+            }
         }
-        return new EnsembleConfig(members, groups, weights, version);
+
+        /** Returns whether there is no server, group or weight entry. */
+        public boolean isEmpty() {
+            return members.isEmpty() && groups.isEmpty() && weights.isEmpty();
+        }
+
+        /**
+         * Returns the configuration.
+         *
+         * @throws IllegalArgumentException if the entries are no valid ensemble
+         */
+        public EnsembleConfig build() {
+            return new EnsembleConfig(members, groups, weights, version);
+        }
     }
 
     private static SortedSet<Long> ids(String key, String value) {
@@ -111,7 +153,7 @@ public record EnsembleConfig(
         return Long.parseLong(text.trim());
     }
 
-    private static long version(String value) {
+    private static long parseVersion(String value) {
         try {
             return Long.parseUnsignedLong(value, HEX);
         } catch (NumberFormatException e) {
@@ -123,6 +165,46 @@ public record EnsembleConfig(
     /** Returns the same configuration with another version. */
     public EnsembleConfig withVersion(long other) {
         return new EnsembleConfig(members, groups, weights, other);
+    }
+
+    /**
+     * Returns a copy in which a quorum is a majority of the groups, each with a majority of its weight.
+     *
+     * @throws IllegalArgumentException if the groups do not fit the members
+     */
+    public EnsembleConfig withGroups(SortedMap<Long, SortedSet<Long>> newGroups, SortedMap<Long, Long> newWeights) {
+        return new EnsembleConfig(members, newGroups, newWeights, version);
+    }
+
+    /** Returns whether both configurations are equal, apart from their versions. */
+    public boolean hasSameEntries(EnsembleConfig other) {
+        return members.equals(other.members) && groups.equals(other.groups) && weights.equals(other.weights);
+    }
+
+    /**
+     * Returns the member with a number.
+     *
+     * @throws IllegalArgumentException if there is none; the message lists the numbers that exist
+     */
+    public EnsembleMember member(long serverId) {
+        EnsembleMember member = members.get(serverId);
+        if (member == null) {
+            throw new IllegalArgumentException(
+                    "There is no entry server." + serverId + ". Allowed: " + members.keySet() + ".");
+        }
+        return member;
+    }
+
+    /** Returns whether a server is a member that votes. */
+    public boolean isVoter(long serverId) {
+        EnsembleMember member = members.get(serverId);
+        return member != null && member.voter();
+    }
+
+    /** Returns whether a server is a member that does not vote. */
+    public boolean isObserver(long serverId) {
+        EnsembleMember member = members.get(serverId);
+        return member != null && !member.voter();
     }
 
     /** Returns the members that vote, ascending. */
@@ -137,30 +219,10 @@ public record EnsembleConfig(
 
     private SortedSet<Long> with(boolean voter) {
         SortedSet<Long> ids = new TreeSet<>();
-        members.values().stream().filter(member -> member.voter() == voter).forEach(member -> ids.add(member.id()));
+        members.values().stream()
+                .filter(member -> member.voter() == voter)
+                .forEach(member -> ids.add(member.serverId()));
         return Collections.unmodifiableSortedSet(ids);
-    }
-
-    /** Returns the membership that this configuration describes. */
-    public Membership membership() {
-        return new Membership(quorum(), observers(), version, text());
-    }
-
-    private QuorumVerifier quorum() {
-        if (groups.isEmpty()) {
-            return MajorityQuorum.of(voters());
-        }
-        SortedMap<Long, SortedMap<Long, Long>> weighted = new TreeMap<>();
-        groups.forEach((group, ids) -> {
-            SortedMap<Long, Long> ofGroup = new TreeMap<>();
-            for (long id : ids) {
-                if (voters().contains(id)) {
-                    ofGroup.put(id, weights.getOrDefault(id, 1L));
-                }
-            }
-            weighted.put(group, ofGroup);
-        });
-        return new HierarchicalQuorum(weighted);
     }
 
     /**
@@ -191,10 +253,10 @@ public record EnsembleConfig(
      *
      * @throws IllegalArgumentException with the numbers that are not allowed
      */
-    public static void checkNumbers(Collection<Long> ids) {
+    public static void checkServerIds(Collection<Long> ids) {
         SortedMap<Integer, Long> seen = new TreeMap<>();
         for (long id : ids) {
-            EnsembleMember.checkNumber(id);
+            EnsembleMember.checkServerId(id);
             Long other = seen.put(EnsembleMember.lastByte(id), id);
             if (other != null) {
                 throw new IllegalArgumentException("Options server." + other + " and server." + id
@@ -211,7 +273,7 @@ public record EnsembleConfig(
             voter |= member.voter();
             for (int port : new int[] {member.quorumPort(), member.electionPort()}) {
                 if (port != 0 && !seen.add(member.host() + " " + port)) {
-                    throw new IllegalArgumentException("Option server." + member.id() + ": " + member.host() + ":"
+                    throw new IllegalArgumentException("Option server." + member.serverId() + ": " + member.host() + ":"
                             + port + " is used twice. Give every member its own quorum port and election port.");
                 }
             }
@@ -248,11 +310,11 @@ public record EnsembleConfig(
         }));
         long total = 0;
         for (EnsembleMember member : members.values()) {
-            if (!groups.isEmpty() && member.voter() && !grouped.contains(member.id())) {
-                throw new IllegalArgumentException(
-                        "Option server." + member.id() + ": the participant is in no group, but there are groups.");
+            if (!groups.isEmpty() && member.voter() && !grouped.contains(member.serverId())) {
+                throw new IllegalArgumentException("Option server." + member.serverId()
+                        + ": the participant is in no group, but there are groups.");
             }
-            total += member.voter() ? weights.getOrDefault(member.id(), 1L) : 0;
+            total += member.voter() ? weights.getOrDefault(member.serverId(), 1L) : 0;
         }
         if (!groups.isEmpty() && total == 0) {
             throw new IllegalArgumentException("All weights are 0. Allowed: at least one participant with a weight.");

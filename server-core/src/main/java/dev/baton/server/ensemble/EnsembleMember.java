@@ -5,19 +5,25 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One member, from a {@code server.N} line of the configuration.
+ * One member, from a {@code server.N} line of the configuration. Immutable.
  *
- * @param id its number, the N
+ * @param serverId its number, the N: from 0, with a last byte that is not 255
  * @param host the host name or address for the other members; IPv6 addresses without brackets
  * @param quorumPort the port for learners
  * @param electionPort the port for votes
  * @param voter whether it votes
- * @param clientHost address for clients, empty for all addresses
+ * @param clientHost address for clients, empty for all addresses. The constructor turns {@code 0.0.0.0} into empty
  * @param clientPort port for clients, or {@link #NO_PORT} if the line has none
  * @protocol quorum-wire.md#9-config-text
  */
 public record EnsembleMember(
-        long id, String host, int quorumPort, int electionPort, boolean voter, String clientHost, int clientPort) {
+        long serverId,
+        String host,
+        int quorumPort,
+        int electionPort,
+        boolean voter,
+        String clientHost,
+        int clientPort) {
     /** The value of {@code clientPort} if the line has no port for clients. */
     public static final int NO_PORT = -1;
 
@@ -32,27 +38,49 @@ public record EnsembleMember(
     private static final String ALL_ADDRESSES = "0.0.0.0";
     private static final String FORM = "host:quorumPort:electionPort[:participant|:observer][;[address:]clientPort]";
 
+    /** @throws IllegalArgumentException if no member can have this number */
     public EnsembleMember {
-        checkNumber(id);
+        checkServerId(serverId);
+        // Members with the same text are equal.
+        clientHost = clientPort == NO_PORT || clientHost.equals(ALL_ADDRESSES) ? "" : clientHost;
+    }
+
+    /**
+     * Returns a voter that takes its client port from the options of its server.
+     *
+     * @throws IllegalArgumentException if no member can have this number
+     */
+    public static EnsembleMember of(long serverId, String host, int quorumPort, int electionPort) {
+        return new EnsembleMember(serverId, host, quorumPort, electionPort, true, "", NO_PORT);
+    }
+
+    /** Returns a copy that follows the leader without a vote. */
+    public EnsembleMember asObserver() {
+        return new EnsembleMember(serverId, host, quorumPort, electionPort, false, clientHost, clientPort);
+    }
+
+    /** Returns a copy that accepts clients at a port of one address. An empty address means all addresses. */
+    public EnsembleMember withClientAddress(String address, int port) {
+        return new EnsembleMember(serverId, host, quorumPort, electionPort, voter, address, port);
     }
 
     /** Throws an IllegalArgumentException if no member can have this number. */
-    static void checkNumber(long id) {
-        if (!isAllowed(id)) {
-            throw new IllegalArgumentException("Option server." + id
+    static void checkServerId(long serverId) {
+        if (!isAllowed(serverId)) {
+            throw new IllegalArgumentException("Option server." + serverId
                     + ": the number is not allowed. Allowed: a whole number from 0, except 255, 511 and each further"
                     + " one whose last byte is 255.");
         }
     }
 
     /** Returns whether a member can have this number. */
-    public static boolean isAllowed(long id) {
-        return id >= 0 && lastByte(id) != TTL_BYTE;
+    public static boolean isAllowed(long serverId) {
+        return serverId >= 0 && lastByte(serverId) != TTL_BYTE;
     }
 
     /** Returns the last byte of a member's number. The ids of the member's sessions begin with it. */
-    public static int lastByte(long id) {
-        return (int) (id & 0xFF);
+    public static int lastByte(long serverId) {
+        return (int) (serverId & 0xFF);
     }
 
     /**
@@ -60,10 +88,12 @@ public record EnsembleMember(
      *
      * @throws IllegalArgumentException with the line, the value and the allowed format
      */
-    public static EnsembleMember parse(long id, String value) {
+    public static EnsembleMember parse(long serverId, String value) {
         if (value.indexOf('|') >= 0) {
             throw refused(
-                    id, value, "Several addresses for one member (with |) are not supported by this version; give one");
+                    serverId,
+                    value,
+                    "Several addresses for one member (with |) are not supported by this version; give one");
         }
         int semicolon = value.indexOf(';');
         String own = semicolon < 0 ? value : value.substring(0, semicolon);
@@ -71,22 +101,22 @@ public record EnsembleMember(
         if (parts.size() < ADDRESS_PARTS
                 || parts.size() > ADDRESS_PARTS + 1
                 || parts.get(0).isEmpty()) {
-            throw refused(id, value, "Allowed: " + FORM);
+            throw refused(serverId, value, "Allowed: " + FORM);
         }
-        boolean voter = parts.size() == ADDRESS_PARTS || isVoter(id, value, parts.get(ADDRESS_PARTS));
+        boolean voter = parts.size() == ADDRESS_PARTS || isVoter(serverId, value, parts.get(ADDRESS_PARTS));
         List<String> client =
                 semicolon < 0 ? List.of() : split(value.substring(semicolon + 1).trim());
         if (client.size() > 2) {
-            throw refused(id, value, "Allowed: " + FORM);
+            throw refused(serverId, value, "Allowed: " + FORM);
         }
         return new EnsembleMember(
-                id,
+                serverId,
                 parts.get(0),
-                port(id, value, parts.get(1)),
-                port(id, value, parts.get(2)),
+                port(serverId, value, parts.get(1)),
+                port(serverId, value, parts.get(2)),
                 voter,
                 client.size() == 2 ? client.get(0) : "",
-                client.isEmpty() ? NO_PORT : port(id, value, client.get(client.size() - 1)));
+                client.isEmpty() ? NO_PORT : port(serverId, value, client.get(client.size() - 1)));
     }
 
     /** Splits text at its colons, except for colons in brackets, which belong to an address. */
@@ -108,29 +138,29 @@ public record EnsembleMember(
         return parts;
     }
 
-    private static boolean isVoter(long id, String value, String role) {
+    private static boolean isVoter(long serverId, String value, String role) {
         return switch (role.toLowerCase(Locale.ROOT)) {
             case "participant" -> true;
             case "observer" -> false;
-            default -> throw refused(id, value, "Allowed: " + FORM);
+            default -> throw refused(serverId, value, "Allowed: " + FORM);
         };
     }
 
-    private static int port(long id, String value, String text) {
+    private static int port(long serverId, String value, String text) {
         try {
             int port = Integer.parseInt(text);
             if (port >= 0 && port <= PORT_MAX) {
                 return port;
             }
         } catch (NumberFormatException e) {
-            throw refused(id, value, "Allowed: " + FORM + " with ports from 0 to " + PORT_MAX);
+            throw refused(serverId, value, "Allowed: " + FORM + " with ports from 0 to " + PORT_MAX);
         }
-        throw refused(id, value, "Allowed: " + FORM + " with ports from 0 to " + PORT_MAX);
+        throw refused(serverId, value, "Allowed: " + FORM + " with ports from 0 to " + PORT_MAX);
     }
 
-    private static IllegalArgumentException refused(long id, String value, String allowed) {
+    private static IllegalArgumentException refused(long serverId, String value, String allowed) {
         return new IllegalArgumentException(
-                "Option server." + id + ": value '" + value + "' is not allowed. " + allowed + ".");
+                "Option server." + serverId + ": value '" + value + "' is not allowed. " + allowed + ".");
     }
 
     /**
@@ -149,26 +179,6 @@ public record EnsembleMember(
         return address.indexOf(':') < 0 ? address : "[" + address + "]";
     }
 
-    /** Returns whether both members use the same address and port. */
-    boolean collidesWith(EnsembleMember other) {
-        List<String> mine = endpoints();
-        return other.endpoints().stream().anyMatch(mine::contains);
-    }
-
-    private List<String> endpoints() {
-        List<String> all = new ArrayList<>();
-        if (quorumPort != 0) {
-            all.add(host + " " + quorumPort);
-        }
-        if (electionPort != 0) {
-            all.add(host + " " + electionPort);
-        }
-        if (clientPort > 0 && !clientHost.isEmpty() && !clientHost.equals(ALL_ADDRESSES)) {
-            all.add(clientHost + " " + clientPort);
-        }
-        return all;
-    }
-
     /** Returns whether the other members reach both at the same host and ports. */
     public boolean sameAddress(EnsembleMember other) {
         return host.equals(other.host) && quorumPort == other.quorumPort && electionPort == other.electionPort;
@@ -176,6 +186,6 @@ public record EnsembleMember(
 
     @Override
     public String toString() {
-        return "server." + id + "=" + text();
+        return "server." + serverId + "=" + text();
     }
 }

@@ -1,12 +1,12 @@
 package dev.baton.server.prepare;
 
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.quorum.QuorumVerifier;
 
 /** The state of the ensemble against which the server checks a reconfiguration. */
 public interface EnsembleView {
     /** Returns the active configuration. */
-    Membership configuration();
+    EnsembleConfig ensembleConfig();
 
     /** Returns whether another configuration is already proposed. */
     boolean isReconfiguring();

@@ -6,7 +6,7 @@ import dev.baton.data.ErrorCode;
 import dev.baton.data.Perms;
 import dev.baton.server.auth.AccessControl;
 import dev.baton.server.ensemble.EnsembleConfig;
-import dev.baton.server.ensemble.ReconfigParser;
+import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.txn.SetDataTxn;
 import dev.baton.server.txn.Txn;
@@ -49,17 +49,13 @@ final class ReconfigPreparer {
         if (ensemble.isReconfiguring()) {
             return error(ErrorCode.RECONFIG_IN_PROGRESS);
         }
-        EnsembleConfig present = EnsembleConfig.parse(ensemble.configuration().text());
+        EnsembleConfig present = ensemble.ensembleConfig();
         if (request.currentConfigId() != ANY_VERSION && request.currentConfigId() != present.version()) {
             return error(ErrorCode.BAD_VERSION);
         }
         EnsembleConfig next;
         try {
             next = next(present, request, context.zxid());
-            if (!EnsembleConfig.parse(next.text()).text().equals(next.text())) {
-                // A host with a line break would give the members another configuration.
-                return error(ErrorCode.BAD_ARGUMENTS);
-            }
         } catch (NumberFormatException e) {
             return error(ErrorCode.MARSHALLING_ERROR);
         } catch (IllegalArgumentException e) {
@@ -68,7 +64,7 @@ final class ReconfigPreparer {
         if (next.voters().size() < options.votersMin()) {
             return error(ErrorCode.BAD_ARGUMENTS);
         }
-        if (!ensemble.isQuorumSynced(next.membership().quorum())) {
+        if (!ensemble.isQuorumSynced(QuorumVerifier.of(next))) {
             return error(ErrorCode.NEW_CONFIG_NO_QUORUM);
         }
         PendingZnode node = pending.find(DataTree.CONFIG_PATH);
@@ -83,9 +79,9 @@ final class ReconfigPreparer {
 
     /** Prepares a transaction with the active configuration, for a leader that activated it without a transaction. */
     Txn activeConfiguration(TxnContext context) {
-        String active = Verify.notNull(ensemble, "a member").configuration().text();
+        EnsembleConfig active = Verify.notNull(ensemble, "a member").ensembleConfig();
         PendingZnode node = Verify.notNull(pending.find(DataTree.CONFIG_PATH), "a reserved znode");
-        return write(EnsembleConfig.parse(active).withVersion(context.zxid()), node, context);
+        return write(active.withVersion(context.zxid()), node, context);
     }
 
     private Txn write(EnsembleConfig next, PendingZnode node, TxnContext context) {

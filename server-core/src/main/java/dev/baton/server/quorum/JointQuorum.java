@@ -6,7 +6,7 @@ import java.util.TreeSet;
 import java.util.function.LongPredicate;
 
 /**
- * A quorum of the present membership together with a quorum of the next one. While a new membership is proposed and not
+ * A quorum of the present configuration together with a quorum of the next one. While a new configuration is proposed and not
  * yet committed, every decision needs both.
  */
 public record JointQuorum(QuorumVerifier present, QuorumVerifier next) implements QuorumVerifier {
@@ -18,7 +18,7 @@ public record JointQuorum(QuorumVerifier present, QuorumVerifier next) implement
     }
 
     /**
-     * Returns the smaller of the two weights that are not zero. A voter with weight in only one membership may be
+     * Returns the smaller of the two weights that are not zero. A voter with weight in only one configuration may be
      * elected, too.
      */
     @Override

@@ -1,6 +1,9 @@
 package dev.baton.server.quorum;
 
+import dev.baton.server.ensemble.EnsembleConfig;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
@@ -9,18 +12,36 @@ public sealed interface QuorumVerifier permits MajorityQuorum, WeightedQuorum, H
     /** The result of {@link #highestBacked} if no quorum has reached any value. */
     long NOTHING = Long.MIN_VALUE;
 
+    /** Returns the quorums of a configuration: majorities of its voters, or of its groups if it has any. */
+    static QuorumVerifier of(EnsembleConfig config) {
+        if (config.groups().isEmpty()) {
+            return new MajorityQuorum(config.voters());
+        }
+        SortedMap<Long, SortedMap<Long, Long>> weighted = new TreeMap<>();
+        config.groups().forEach((group, serverIds) -> {
+            SortedMap<Long, Long> ofGroup = new TreeMap<>();
+            for (long serverId : serverIds) {
+                if (config.isVoter(serverId)) {
+                    ofGroup.put(serverId, config.weights().getOrDefault(serverId, 1L));
+                }
+            }
+            weighted.put(group, ofGroup);
+        });
+        return new HierarchicalQuorum(weighted);
+    }
+
     /** Returns all voters, ascending. Voters with weight zero take part, but their votes do not count. */
     SortedSet<Long> voters();
 
     /** Returns the weight of a voter. It is 0 for a member that cannot be elected or is no voter. */
-    long weight(long sid);
+    long weight(long serverId);
 
     /** Returns whether the voters that {@code agrees} accepts are a quorum. The method tests only voters. */
     boolean isQuorum(LongPredicate agrees);
 
-    /** Returns whether {@code sid} is a voter. */
-    default boolean isVoter(long sid) {
-        return voters().contains(sid);
+    /** Returns whether {@code serverId} is a voter. */
+    default boolean isVoter(long serverId) {
+        return voters().contains(serverId);
     }
 
     /**
@@ -34,7 +55,7 @@ public sealed interface QuorumVerifier permits MajorityQuorum, WeightedQuorum, H
         long highest = NOTHING;
         for (long voter : voters()) {
             long candidate = valueOf.applyAsLong(voter);
-            if (candidate > highest && isQuorum(sid -> valueOf.applyAsLong(sid) >= candidate)) {
+            if (candidate > highest && isQuorum(serverId -> valueOf.applyAsLong(serverId) >= candidate)) {
                 highest = candidate;
             }
         }

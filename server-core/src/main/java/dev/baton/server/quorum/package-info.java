@@ -5,8 +5,8 @@
  * <p>The protocol relies on three properties of every kind of quorum. Two quorums of one kind share a voter. A superset
  * of a quorum is a quorum. The empty set is no quorum.
  *
- * <p>A {@link dev.baton.server.quorum.JointQuorum} shares a voter with every quorum of both memberships. This makes a
- * change of the membership safe.
+ * <p>A {@link dev.baton.server.quorum.JointQuorum} shares a voter with every quorum of both configurations. This makes a
+ * change of the configuration safe.
  */
 @NullMarked
 package dev.baton.server.quorum;

@@ -3,12 +3,12 @@ package dev.baton.server.statemachine;
 import dev.baton.server.auth.AccessControl;
 import dev.baton.server.auth.Authenticator;
 import dev.baton.server.auth.CheckedProof;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.op.Handlers;
 import dev.baton.server.prepare.EnsembleView;
 import dev.baton.server.prepare.PrepareOptions;
 import dev.baton.server.prepare.PreparedTxn;
 import dev.baton.server.prepare.TxnPreparer;
-import dev.baton.server.quorum.Membership;
 import dev.baton.server.session.ClosedSessions;
 import dev.baton.server.session.Session;
 import dev.baton.server.session.SessionTracker;
@@ -161,7 +161,7 @@ final class ClientService {
      */
     private void logConfiguration() {
         EnsembleView ensemble = consensus.ensemble();
-        if (ensemble != null && !proposer.isFull() && configZnode.isMissingInHistory(ensemble.configuration())) {
+        if (ensemble != null && !proposer.isFull() && configZnode.isMissingInHistory(ensemble.ensembleConfig())) {
             proposer.propose(preparer.logConfiguration(proposer.nextOfServer(0)));
         }
     }
@@ -202,8 +202,8 @@ final class ClientService {
      *
      * @param byTransaction whether a transaction that is about to be applied puts it into the tree
      */
-    void configured(Membership membership, boolean byTransaction) {
-        configZnode.use(membership, byTransaction);
+    void configured(EnsembleConfig active, boolean byTransaction) {
+        configZnode.use(active, byTransaction);
     }
 
     /** Returns the reason why the server must stop, or null if it need not. */

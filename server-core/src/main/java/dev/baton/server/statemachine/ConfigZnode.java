@@ -1,13 +1,13 @@
 package dev.baton.server.statemachine;
 
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.Znode;
 import dev.baton.server.watch.WatchManager;
 import dev.baton.server.zab.log.Zxid;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * changes the znode. Two configurations need this class: one from the members' files, and one that a member receives
  * before its transaction.
  */
-final class ConfigZnode {
+public final class ConfigZnode {
     private final TurnContext turn;
     private final DataTree tree;
     private final WatchManager watches;
     private final boolean reconfigures;
-    private @Nullable Membership current;
+    private @Nullable EnsembleConfig current;
 
     /** The text that the last transaction gave to the znode, if this member has replaced it. */
     private byte @Nullable [] replaced;
@@ -41,8 +41,8 @@ final class ConfigZnode {
      *
      * @param byTransaction whether a transaction that is about to be applied puts it into the tree
      */
-    void use(Membership membership, boolean byTransaction) {
-        current = membership;
+    void use(EnsembleConfig active, boolean byTransaction) {
+        current = active;
         if (!byTransaction) {
             refresh();
         }
@@ -50,18 +50,19 @@ final class ConfigZnode {
 
     /** Updates the znode after the tree was replaced. */
     void refresh() {
-        Membership membership = current;
+        EnsembleConfig active = current;
         Znode node = tree.find(DataTree.CONFIG_PATH);
-        if (membership == null || node == null) {
+        if (active == null || node == null) {
             return;
         }
-        byte[] text = membership.text().getBytes(StandardCharsets.UTF_8);
+        byte[] text = active.text().getBytes(StandardCharsets.UTF_8);
         byte[] there = node.data();
-        boolean known = there != null && (Arrays.equals(text, there) || isLogged(node) && haveSameMembers(text, there));
-        boolean newer = reconfigures && node.storedStat().mzxid() > membership.version();
+        boolean known =
+                there != null && (Arrays.equals(text, there) || isLogged(node) && hasSameEntries(there, active));
+        boolean newer = reconfigures && node.storedStat().mzxid() > active.version();
         if (!known && !newer) {
             replaced = isLogged(node) ? there : replaced;
-            long epoch = Zxid.epoch(membership.version());
+            long epoch = Zxid.epoch(active.version());
             tree.configure(text, Zxid.start(epoch), turn.wallMillis(), watches);
         }
     }
@@ -70,12 +71,10 @@ final class ConfigZnode {
      * Returns whether the history lacks the active configuration. This is so if an operator has forced a list of members,
      * or has changed it in the files after a transaction. A member that replays the history would show the former one.
      */
-    boolean isMissingInHistory(Membership active) {
+    boolean isMissingInHistory(EnsembleConfig active) {
         Znode node = tree.find(DataTree.CONFIG_PATH);
         byte[] logged = node != null && isLogged(node) ? node.data() : replaced;
-        return logged == null
-                ? Zxid.counter(active.version()) != 0
-                : !haveSameMembers(logged, active.text().getBytes(StandardCharsets.UTF_8));
+        return logged == null ? Zxid.counter(active.version()) != 0 : !hasSameEntries(logged, active);
     }
 
     /** Returns whether a transaction has written the znode. Otherwise the zxid of its last change has no counter. */
@@ -83,12 +82,48 @@ final class ConfigZnode {
         return Zxid.counter(node.storedStat().mzxid()) != 0;
     }
 
-    private static boolean haveSameMembers(byte[] one, byte[] other) {
-        return Objects.equals(membersIn(one), membersIn(other));
+    private static boolean hasSameEntries(byte[] data, EnsembleConfig config) {
+        try {
+            return parse(data).hasSameEntries(config);
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 
-    private static @Nullable Membership membersIn(byte[] text) {
-        Membership read = TxnMembershipCodec.INSTANCE.parse(new String(text, StandardCharsets.UTF_8));
-        return read == null ? null : TxnMembershipCodec.INSTANCE.withVersion(read, 0);
+    /**
+     * Returns the last configuration in the history that led to the recovered tree. Returns null if there is none that
+     * this member can read, or if it belongs to the ensemble from which the data were copied.
+     */
+    static @Nullable EnsembleConfig lastLogged(RecoveredState state) {
+        try {
+            return readOwn(state);
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    /**
+     * Returns the configuration in the recovered tree, or null if there is none or it belongs to another ensemble.
+     *
+     * @throws IllegalArgumentException if the znode has other data
+     */
+    public static @Nullable EnsembleConfig readOwn(RecoveredState state) {
+        EnsembleConfig config = read(state.tree());
+        return config != null && config.version() > state.ensemble().copiedUpTo() ? config : null;
+    }
+
+    /**
+     * Returns the configuration in a tree, or null if there is none.
+     *
+     * @throws IllegalArgumentException if the znode has other data
+     */
+    public static @Nullable EnsembleConfig read(DataTree tree) {
+        Znode node = tree.find(DataTree.CONFIG_PATH);
+        byte[] data = node == null ? null : node.data();
+        return data == null || data.length == 0 ? null : parse(data);
+    }
+
+    private static EnsembleConfig parse(byte[] data) {
+        return EnsembleConfig.parse(new String(data, StandardCharsets.UTF_8));
     }
 }

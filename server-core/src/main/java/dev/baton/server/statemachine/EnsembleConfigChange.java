@@ -1,6 +1,6 @@
 package dev.baton.server.statemachine;
 
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,4 +12,4 @@ import org.jspecify.annotations.Nullable;
  *     two configurations here only define the other voters.
  */
 public record EnsembleConfigChange(
-        Membership active, @Nullable Membership pending, boolean byFiles) {}
+        EnsembleConfig active, @Nullable EnsembleConfig pending, boolean byFiles) {}

@@ -39,7 +39,7 @@ final class EntryValidator {
             reader.reset(entry.bytes(), 0, entry.bytes().length);
             long zxid = TxnEntry.decode(reader).zxid();
             if (readsConfigurations) {
-                TxnMembershipCodec.INSTANCE.in(entry);
+                entry.ensembleConfig();
             }
             return zxid == entry.zxid()
                     ? null

@@ -5,6 +5,7 @@ import dev.baton.server.auth.AccessControl;
 import dev.baton.server.auth.Authenticator;
 import dev.baton.server.auth.Identities;
 import dev.baton.server.auth.IpAddress;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.prepare.EnsembleView;
 import dev.baton.server.session.SessionTracker;
 import dev.baton.server.tree.DataTree;
@@ -101,9 +102,9 @@ final class LiveServerView implements ServerView {
     }
 
     @Override
-    public String configuration() {
+    public @Nullable EnsembleConfig ensembleConfig() {
         EnsembleView ensemble = consensus.ensemble();
-        return ensemble == null ? "" : ensemble.configuration().text();
+        return ensemble == null ? null : ensemble.ensembleConfig();
     }
 
     @Override

@@ -166,7 +166,7 @@ final class MemberCounters {
 
     ServerView.MemberStats view(ZabMachine zab, long nowNanos) {
         return new ServerView.MemberStats(
-                zab.membership().quorum().voters().size(),
+                zab.ensembleConfig().voters().size(),
                 zab.syncedCount(false),
                 zab.syncedCount(true),
                 zab.pendingSyncCount(),

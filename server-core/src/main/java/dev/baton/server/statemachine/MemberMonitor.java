@@ -1,8 +1,6 @@
 package dev.baton.server.statemachine;
 
-import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
-import dev.baton.server.quorum.Membership;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.LearnerStatus;
 import dev.baton.server.zab.TransitionReason;
@@ -312,7 +310,7 @@ final class MemberMonitor {
     }
 
     private boolean isQuorumReachable() {
-        return zab.membership().quorum().isQuorum(sid -> sid == self || isReachable(peer(sid)));
+        return QuorumVerifier.of(zab.ensembleConfig()).isQuorum(sid -> sid == self || isReachable(peer(sid)));
     }
 
     // ---- members ----
@@ -324,21 +322,14 @@ final class MemberMonitor {
     }
 
     private SortedSet<Long> others() {
-        Membership membership = zab.membership();
-        SortedSet<Long> others = new TreeSet<>(membership.quorum().voters());
-        others.addAll(membership.observers());
+        SortedSet<Long> others = new TreeSet<>(zab.ensembleConfig().members().keySet());
         others.remove(self);
         return others;
     }
 
     private String addressOf(long member) {
-        try {
-            EnsembleMember listed =
-                    EnsembleConfig.parse(zab.membership().text()).members().get(member);
-            return listed == null ? "unknown" : listed.host() + ":" + listed.quorumPort();
-        } catch (IllegalArgumentException e) {
-            return "unknown";
-        }
+        EnsembleMember listed = zab.ensembleConfig().members().get(member);
+        return listed == null ? "unknown" : listed.host() + ":" + listed.quorumPort();
     }
 
     /** Returns the voters that this leader can count on, or null if this member does not lead. */
@@ -346,7 +337,7 @@ final class MemberMonitor {
         if (!isLeading()) {
             return null;
         }
-        QuorumVerifier quorum = zab.membership().quorum();
+        QuorumVerifier quorum = QuorumVerifier.of(zab.ensembleConfig());
         SortedMap<Long, LearnerStatus> learners = learners();
         List<Long> present = new ArrayList<>();
         for (long voter : quorum.voters()) {
@@ -403,7 +394,7 @@ final class MemberMonitor {
             members.add(new ServerView.MemberStatus(
                     member,
                     addressOf(member),
-                    zab.membership().isVoter(member),
+                    zab.ensembleConfig().isVoter(member),
                     problem,
                     (turn.nowNanos() - Math.max(peer.changedNanos, sinceNanos)) / NANOS_PER_MILLI,
                     learner == null ? 0 : learner.lagCount(),

@@ -3,6 +3,7 @@ package dev.baton.server.statemachine;
 import dev.baton.data.AclId;
 import dev.baton.data.WatchEventType;
 import dev.baton.server.auth.IpAddress;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.zab.ZabPhase;
 import java.util.Collections;
 import java.util.List;
@@ -308,11 +309,9 @@ public interface ServerView {
 
     EnsembleStats ensemble();
 
-    /**
-     * Returns the members of the ensemble in force, in the form of the znode {@code /zookeeper/config}. The text is empty
-     * for a standalone server.
-     */
-    String configuration();
+    /** Returns the configuration in force, or null for a standalone server. */
+    @Nullable
+    EnsembleConfig ensembleConfig();
 
     /**
      * Returns the data tree for an operator.

@@ -1,7 +1,7 @@
 package dev.baton.server.statemachine;
 
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.prepare.EnsembleView;
-import dev.baton.server.quorum.Membership;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageOp;
@@ -95,7 +95,9 @@ final class ZabConsensus implements Consensus, EnsembleView {
         this.entries = new EntryValidator(reconfigures);
         this.turn = turn;
         this.tree = state.tree();
-        this.zab = new ZabMachine(MembershipSettings.of(config, features.reconfig(), state), state.zab());
+        this.zab = new ZabMachine(
+                reconfigures ? config.changedByTransactions(ConfigZnode.lastLogged(state)) : config.changedByFiles(),
+                state.zab());
         this.monitor = new MemberMonitor(config, offersReadOnly, turn, zab, LOOKING);
         this.queue = new DurableSendQueue(send -> turn.out().peer(new PeerCommand.Send(send.to(), send.message())));
         this.snapshots = new TreeSender(turn, tree, oldStateBytesMax);
@@ -110,7 +112,7 @@ final class ZabConsensus implements Consensus, EnsembleView {
     void startOnce() {
         if (!started) {
             started = true;
-            service().configured(config.membership(), false);
+            service().configured(config.ensembleConfig(), false);
             counters.role(role, turn.nowNanos());
             monitor.start();
             step(new ZabInput.Start());
@@ -221,7 +223,7 @@ final class ZabConsensus implements Consensus, EnsembleView {
     }
 
     private void acknowledged(long member, long zxid) {
-        if (isLeading() && zab.membership().quorum().weight(member) > 0) {
+        if (isLeading() && QuorumVerifier.of(zab.ensembleConfig()).weight(member) > 0) {
             counters.acknowledged(member, zxid, turn.nowNanos());
         }
     }
@@ -331,8 +333,8 @@ final class ZabConsensus implements Consensus, EnsembleView {
     }
 
     @Override
-    public Membership configuration() {
-        return zab.membership();
+    public EnsembleConfig ensembleConfig() {
+        return zab.ensembleConfig();
     }
 
     @Override
@@ -358,8 +360,7 @@ final class ZabConsensus implements Consensus, EnsembleView {
                 zab.syncedFollowerCount(),
                 zab.observerCount(),
                 zab.committedZxid(),
-                mode != ServerView.Mode.LEADER
-                        || zab.isQuorumSynced(zab.membership().quorum()),
+                mode != ServerView.Mode.LEADER || zab.isQuorumSynced(QuorumVerifier.of(zab.ensembleConfig())),
                 zab.neededVoters());
     }
 

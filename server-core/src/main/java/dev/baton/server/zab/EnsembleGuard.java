@@ -1,6 +1,6 @@
 package dev.baton.server.zab;
 
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.zab.ZabOutput.Trace.Severity;
 import dev.baton.server.zab.election.HistoryReport;
 import dev.baton.server.zab.election.Notification;
@@ -156,12 +156,11 @@ final class EnsembleGuard {
 
     /** Writes changes to the disk, before everything that this member gives to the storage thread later. */
     void save() {
-        Membership active = context.active();
-        Membership pending = context.pending();
+        EnsembleConfig active = context.active();
+        EnsembleConfig pending = context.pending();
         if (context.lists.areByFiles() || context.isReconfiguring()) {
-            ensemble = ensemble.withLists(
-                    active.version() == 0 ? "" : active.text(),
-                    pending == null || isInHistory(pending) ? "" : pending.text());
+            ensemble = ensemble.withConfigs(
+                    active.version() == 0 ? null : active, pending == null || isInHistory(pending) ? null : pending);
         }
         if (!ensemble.equals(stored)) {
             stored = ensemble;
@@ -242,7 +241,7 @@ final class EnsembleGuard {
     }
 
     /** Returns whether a transaction has changed the members. Otherwise a leader has proposed the list with its epoch. */
-    private static boolean isInHistory(Membership list) {
+    private static boolean isInHistory(EnsembleConfig list) {
         return Zxid.counter(list.version()) != 0;
     }
 

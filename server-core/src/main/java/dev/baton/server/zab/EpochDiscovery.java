@@ -1,6 +1,6 @@
 package dev.baton.server.zab;
 
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.zab.discovery.EpochAgreement;
 import dev.baton.server.zab.election.ReportedHistories;
 import dev.baton.server.zab.identity.EnsembleId;
@@ -87,14 +87,13 @@ final class EpochDiscovery {
      * on it together with the history of the epoch.
      */
     private void adoptFirstConfiguration() {
-        ZabConfig.Reconfiguration changes = context.config.reconfiguration();
         if (context.lists.areByFiles()) {
-            Membership list = context.lists.toPropose(context.active(), context.pending(), epoch);
+            EnsembleConfig list = context.lists.toPropose(context.active(), context.pending(), epoch);
             if (list != null) {
                 context.see(list);
             }
-        } else if (changes != null && context.active().version() == 0 && context.pending() == null) {
-            context.see(changes.codec().withVersion(context.active(), Zxid.start(epoch)));
+        } else if (context.isReconfiguring() && context.active().version() == 0 && context.pending() == null) {
+            context.see(context.active().withVersion(Zxid.start(epoch)));
         }
     }
 

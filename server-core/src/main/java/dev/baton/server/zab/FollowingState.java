@@ -1,6 +1,6 @@
 package dev.baton.server.zab;
 
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.zab.discovery.EpochAgreement;
 import dev.baton.server.zab.election.Election;
 import dev.baton.server.zab.election.ElectionResult;
@@ -58,7 +58,7 @@ final class FollowingState implements RoleState {
     private EnsembleId ensemble = EnsembleId.NONE;
 
     /** The configuration from NEWLEADER. It is in force from UPTODATE on. */
-    private @Nullable Membership leaderConfiguration;
+    private @Nullable EnsembleConfig leaderConfiguration;
 
     /** The leader that the last activated configuration names. */
     private long designated;
@@ -405,7 +405,7 @@ final class FollowingState implements RoleState {
         if (!context.isReconfiguring()) {
             return;
         }
-        Membership pending = context.pending();
+        EnsembleConfig pending = context.pending();
         if (pending != null && context.log.committed() >= pending.version()) {
             context.activate(pending);
         }
@@ -462,7 +462,7 @@ final class FollowingState implements RoleState {
             return false;
         }
         context.log.commit(zxid);
-        Membership pending = context.pending();
+        EnsembleConfig pending = context.pending();
         if (pending != null && zxid >= pending.version()) {
             activateCommitted();
         }

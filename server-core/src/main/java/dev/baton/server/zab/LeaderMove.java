@@ -1,5 +1,6 @@
 package dev.baton.server.zab;
 
+import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.log.Zxid;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -69,7 +70,8 @@ final class LeaderMove {
         if (context.pending() != null) {
             return "The list of members is changing.";
         }
-        if (!context.active().isVoter(member) || context.active().quorum().weight(member) == 0) {
+        if (!context.active().isVoter(member)
+                || QuorumVerifier.of(context.active()).weight(member) == 0) {
             return "Member " + member + " is no voter, so it cannot lead.";
         }
         LearnerProgress learner = learners.find(member);

@@ -1,6 +1,6 @@
 package dev.baton.server.zab;
 
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.broadcast.AckTracker;
 import dev.baton.server.zab.discovery.EpochAgreement;
@@ -295,7 +295,7 @@ final class LeadingState implements RoleState {
         context.role(PeerState.LEADING, phase, context.self(), epoch(), TransitionReason.PROGRESS);
         giveUpAt = Long.MAX_VALUE;
         pingAt = nowNanos + context.config.pingNanos();
-        Membership pending = context.pending();
+        EnsembleConfig pending = context.pending();
         if (pending != null) {
             // The configuration is part of the history that a quorum of both configurations has just taken over
             // (ZOOKEEPER-1324).
@@ -316,8 +316,9 @@ final class LeadingState implements RoleState {
             return context.self();
         }
         long best = ZabContext.NOBODY;
-        for (long voter : context.active().quorum().voters()) {
-            boolean may = learners.isVoting(voter) && context.active().quorum().weight(voter) > 0;
+        for (long voter : context.active().voters()) {
+            boolean may = learners.isVoting(voter)
+                    && QuorumVerifier.of(context.active()).weight(voter) > 0;
             if (may && (best == ZabContext.NOBODY || acks.of(voter) > acks.of(best))) {
                 best = voter;
             }
@@ -392,7 +393,7 @@ final class LeadingState implements RoleState {
     private void commit(long nowNanos) {
         acks.onAck(context.self(), context.log.persisted());
         long committable = successor == ZabContext.NOBODY ? acks.committed() : QuorumVerifier.NOTHING;
-        Membership pending = context.pending();
+        EnsembleConfig pending = context.pending();
         if (pending != null && committable >= pending.version()) {
             committable = pending.version();
         }
@@ -411,7 +412,7 @@ final class LeadingState implements RoleState {
         readIndex.completeConfirmed();
     }
 
-    private void activateConfiguration(Membership next, long nowNanos) {
+    private void activateConfiguration(EnsembleConfig next, long nowNanos) {
         context.activate(next);
         long leader = designated();
         stream().onActivated(next.version(), leader);

@@ -1,6 +1,6 @@
 package dev.baton.server.zab;
 
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.server.zab.sync.SyncPlan;
@@ -148,8 +148,8 @@ final class LearnerStream {
      * last one in its history, which will be committed as a whole. Later it is the one in force, since the learner
      * receives a pending one as a proposal.
      */
-    private Membership configuration() {
-        Membership pending = context.pending();
+    private EnsembleConfig configuration() {
+        EnsembleConfig pending = context.pending();
         return established || pending == null ? context.active() : pending;
     }
 

@@ -1,7 +1,7 @@
 package dev.baton.server.zab;
 
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.quorum.JointQuorum;
-import dev.baton.server.quorum.Membership;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.ZabConfig.Reconfiguration;
 import dev.baton.server.zab.ZabOutput.Trace.Severity;
@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  * <p>This class does nothing if the members change by transactions, or never.
  */
 final class MemberLists {
-    private final Membership file;
+    private final EnsembleConfig file;
     private final @Nullable Reconfiguration changes;
 
     MemberLists(ZabConfig config) {
         Reconfiguration all = config.reconfiguration();
-        file = config.membership();
+        file = config.ensembleConfig();
         changes = all != null && all.isByFiles() ? all : null;
     }
 
@@ -44,35 +44,28 @@ final class MemberLists {
     }
 
     /** Returns the list in force from the data directory, or the list of the file if the directory has none. */
-    Membership inForce(EnsembleRecord found) {
-        Membership kept = parse(found.members());
+    EnsembleConfig inForce(EnsembleRecord found) {
+        EnsembleConfig kept = found.active();
         if (kept == null || changes == null) {
             return file;
         }
-        if (!isReplaced(kept, changes)) {
+        if (!isReplaced(kept)) {
             return kept;
         }
-        Membership proposed = parse(found.proposed());
+        EnsembleConfig proposed = found.pending();
         long last = proposed == null ? kept.version() : Math.max(kept.version(), proposed.version());
-        return changes.codec().withVersion(file, last + 1);
+        return file.withVersion(last + 1);
     }
 
     /** Returns whether the operator forces a list with other entries. Lost machines can have the same numbers. */
-    private boolean isReplaced(Membership kept, Reconfiguration all) {
-        return all.source() == Reconfiguration.Source.FILES_FORCED
-                && !all.codec().withVersion(kept, 0).equals(all.codec().withVersion(file, 0));
-    }
-
-    /** Returns a later list that a leader has proposed and that may be in force, or null. */
-    @Nullable
-    Membership proposed(EnsembleRecord found) {
-        return parse(found.proposed());
+    private boolean isReplaced(EnsembleConfig kept) {
+        return areForced() && !kept.hasSameEntries(file);
     }
 
     /** Warns an operator who activates a new list without a quorum of the old one. */
     void reportForced(ZabContext context, EnsembleRecord found) {
-        Membership kept = parse(found.members());
-        if (kept != null && changes != null && isReplaced(kept, changes)) {
+        EnsembleConfig kept = found.active();
+        if (kept != null && isReplaced(kept)) {
             context.emit(new ZabOutput.Trace(
                     Severity.WARN,
                     "the list of members is forced: " + describe(file) + " in place of " + describe(kept)
@@ -81,36 +74,36 @@ final class MemberLists {
         }
     }
 
-    private @Nullable Membership parse(String text) {
-        return changes == null || text.isEmpty() ? null : changes.codec().parse(text);
+    private @Nullable EnsembleConfig parse(String text) {
+        return changes == null ? null : Notification.parseConfig(text);
     }
 
     /**
      * Returns the quorum that decides. If the file has a list that is not in force, this includes a quorum of that
      * list.
      */
-    QuorumVerifier withFile(Membership active, @Nullable Membership pending, QuorumVerifier quorum) {
+    QuorumVerifier withFile(EnsembleConfig active, @Nullable EnsembleConfig pending, QuorumVerifier quorum) {
         boolean known = haveSameVoters(active, file) || pending != null && haveSameVoters(pending, file);
-        return changes == null || known ? quorum : new JointQuorum(quorum, file.quorum());
+        return changes == null || known ? quorum : new JointQuorum(quorum, QuorumVerifier.of(file));
     }
 
     /** Returns the list that a new leader activates with its epoch, or null if that list is already in force. */
     @Nullable
-    Membership toPropose(Membership active, @Nullable Membership pending, long epoch) {
+    EnsembleConfig toPropose(EnsembleConfig active, @Nullable EnsembleConfig pending, long epoch) {
         if (changes == null || pending == null && active.version() != 0 && haveSameVoters(active, file)) {
             return null;
         }
         // A list that another leader has proposed may be in force, so it comes first.
-        return changes.codec().withVersion(pending == null ? file : pending, Zxid.start(epoch));
+        return (pending == null ? file : pending).withVersion(Zxid.start(epoch));
     }
 
     /** Adds the lists to a vote: the list of the file, as Apache ZooKeeper sends it, and the list in force. */
-    Notification withLists(Notification vote, Membership active) {
+    Notification withLists(Notification vote, EnsembleConfig active) {
         return changes == null ? vote : vote.withLists(file.text(), active.version() == 0 ? "" : active.text());
     }
 
     /** Returns the text of a list for a learner. Members that do not keep lists get the list of the file. */
-    String listFor(LearnerProgress learner, Membership list) {
+    String listFor(LearnerProgress learner, EnsembleConfig list) {
         boolean keeps = PeerFeatures.has(learner.features, PeerFeatures.MEMBER_LISTS);
         return changes == null || keeps ? list.text() : file.text();
     }
@@ -122,13 +115,13 @@ final class MemberLists {
      *     has no version
      */
     @Nullable
-    Membership ofLeader(String text, long epoch, int leaderFeatures, Membership active) {
-        Membership list = parse(text);
-        if (list == null || changes == null || PeerFeatures.has(leaderFeatures, PeerFeatures.MEMBER_LISTS)) {
+    EnsembleConfig ofLeader(String text, long epoch, int leaderFeatures, EnsembleConfig active) {
+        EnsembleConfig list = parse(text);
+        if (list == null || PeerFeatures.has(leaderFeatures, PeerFeatures.MEMBER_LISTS)) {
             return list;
         }
         boolean known = active.version() != 0 && haveSameVoters(list, active);
-        return known ? null : changes.codec().withVersion(list, Zxid.start(epoch));
+        return known ? null : list.withVersion(Zxid.start(epoch));
     }
 
     /**
@@ -136,7 +129,7 @@ final class MemberLists {
      * {@code baton backup follow} relies on that.
      */
     void compare(long peer, String text, EnsembleGuard guard) {
-        Membership other = parse(text);
+        EnsembleConfig other = parse(text);
         if (other != null && !haveSameVoters(other, file)) {
             guard.report(
                     Severity.WARN,
@@ -147,11 +140,11 @@ final class MemberLists {
         }
     }
 
-    private static String describe(Membership list) {
-        return "voters " + list.quorum().voters() + " and observers " + list.observers();
+    private static String describe(EnsembleConfig list) {
+        return "voters " + list.voters() + " and observers " + list.observers();
     }
 
-    private static boolean haveSameVoters(Membership one, Membership other) {
-        return one.quorum().equals(other.quorum());
+    private static boolean haveSameVoters(EnsembleConfig one, EnsembleConfig other) {
+        return QuorumVerifier.of(one).equals(QuorumVerifier.of(other));
     }
 }

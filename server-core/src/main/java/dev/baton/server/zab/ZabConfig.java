@@ -1,6 +1,6 @@
 package dev.baton.server.zab;
 
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.zab.election.ElectionSettings;
 import dev.baton.server.zab.log.Zxid;
 import org.jspecify.annotations.Nullable;
@@ -9,18 +9,18 @@ import org.jspecify.annotations.Nullable;
  * The settings of a member.
  *
  * @param self its number
- * @param membership the configuration in force, as far as this member knows
+ * @param ensembleConfig the configuration in force, as far as this member knows
  * @param timing the time limits of the protocol
  * @param window how many entries a member keeps for learners
  * @param features bits of {@link PeerFeatures} that this member offers
  * @param counterMax the last counter of an epoch that is used
- * @param reconfiguration how the membership may change; null if it may not
+ * @param reconfiguration how the configuration may change; null if it may not
  * @param newEnsembleId the identity that this member gives to an ensemble that has none, if it is the leader; 0 for
  *     none
  */
 public record ZabConfig(
         long self,
-        Membership membership,
+        EnsembleConfig ensembleConfig,
         Timing timing,
         ElectionSettings election,
         WindowLimits window,
@@ -29,16 +29,14 @@ public record ZabConfig(
         @Nullable Reconfiguration reconfiguration,
         long newEnsembleId) {
     /**
-     * How the membership changes.
+     * How the configuration changes.
      *
-     * @param codec reads the configurations in entries and messages
      * @param lastSeen a later configuration than the one in force, which this member has received without its commit.
      *     Null if there is none. It may have been committed, so this member commits nothing without a quorum of it
      * @param source where changes come from
      */
-    public record Reconfiguration(
-            MembershipCodec codec, @Nullable Membership lastSeen, Source source) {
-        /** Where changes of the membership come from. */
+    public record Reconfiguration(@Nullable EnsembleConfig lastSeen, Source source) {
+        /** Where changes of the configuration come from. */
         public enum Source {
             /** Transactions, which all members have in the same order. */
             HISTORY,
@@ -49,11 +47,6 @@ public record ZabConfig(
              * are permanently lost.
              */
             FILES_FORCED
-        }
-
-        /** Creates the settings for changes by transactions. */
-        public Reconfiguration(MembershipCodec codec, @Nullable Membership lastSeen) {
-            this(codec, lastSeen, Source.HISTORY);
         }
 
         boolean isByFiles() {
@@ -101,10 +94,10 @@ public record ZabConfig(
 
     /** Returns a configuration with the defaults for all other settings. */
     public static ZabConfig of(
-            long self, Membership membership, long tickNanos, int initLimitTicks, int syncLimitTicks) {
+            long self, EnsembleConfig ensembleConfig, long tickNanos, int initLimitTicks, int syncLimitTicks) {
         return new ZabConfig(
                 self,
-                membership,
+                ensembleConfig,
                 new Timing(tickNanos, initLimitTicks, syncLimitTicks, syncLimitTicks),
                 ElectionSettings.DEFAULTS,
                 WindowLimits.DEFAULTS,
@@ -115,45 +108,70 @@ public record ZabConfig(
     }
 
     /** Returns a copy with another configuration in force. */
-    public ZabConfig withMembership(Membership known) {
+    public ZabConfig withEnsembleConfig(EnsembleConfig known) {
         return new ZabConfig(
                 self, known, timing, election, window, features, counterMax, reconfiguration, newEnsembleId);
     }
 
     public ZabConfig withElection(ElectionSettings settings) {
         return new ZabConfig(
-                self, membership, timing, settings, window, features, counterMax, reconfiguration, newEnsembleId);
+                self, ensembleConfig, timing, settings, window, features, counterMax, reconfiguration, newEnsembleId);
     }
 
     public ZabConfig withWindow(WindowLimits limits) {
         return new ZabConfig(
-                self, membership, timing, election, limits, features, counterMax, reconfiguration, newEnsembleId);
+                self, ensembleConfig, timing, election, limits, features, counterMax, reconfiguration, newEnsembleId);
     }
 
     public ZabConfig withFeatures(int bits) {
         return new ZabConfig(
-                self, membership, timing, election, window, bits, counterMax, reconfiguration, newEnsembleId);
+                self, ensembleConfig, timing, election, window, bits, counterMax, reconfiguration, newEnsembleId);
     }
 
     public ZabConfig withCounterMax(long max) {
-        return new ZabConfig(self, membership, timing, election, window, features, max, reconfiguration, newEnsembleId);
+        return new ZabConfig(
+                self, ensembleConfig, timing, election, window, features, max, reconfiguration, newEnsembleId);
     }
 
-    /** Returns a copy with a membership that may change. */
+    /** Returns a copy with a configuration that may change. */
     public ZabConfig withReconfiguration(Reconfiguration changes) {
-        return new ZabConfig(self, membership, timing, election, window, features, counterMax, changes, newEnsembleId);
+        return new ZabConfig(
+                self, ensembleConfig, timing, election, window, features, counterMax, changes, newEnsembleId);
+    }
+
+    /**
+     * Returns a copy whose configuration changes by transactions.
+     *
+     * @param seen a configuration in a file or in the log, or null. It may be committed, so this member must not forget
+     *     it in a crash. If the caller passes several, the latest one counts
+     */
+    public ZabConfig changedByTransactions(@Nullable EnsembleConfig seen) {
+        EnsembleConfig before = reconfiguration == null ? null : reconfiguration.lastSeen();
+        return withReconfiguration(new Reconfiguration(latest(seen, before), Reconfiguration.Source.HISTORY));
+    }
+
+    /** Returns a copy whose configuration changes by the files of the members, unless it already has a source. */
+    public ZabConfig changedByFiles() {
+        return reconfiguration != null
+                ? this
+                : withReconfiguration(new Reconfiguration(null, Reconfiguration.Source.FILES));
+    }
+
+    /** Returns the configuration with the higher version, or the first one if both have the same. */
+    static @Nullable EnsembleConfig latest(@Nullable EnsembleConfig one, @Nullable EnsembleConfig other) {
+        return one == null || other != null && other.version() > one.version() ? other : one;
     }
 
     /** Returns a copy with an identity for an ensemble that has none yet. The identity must be a random number. */
     public ZabConfig withNewEnsembleId(long id) {
-        return new ZabConfig(self, membership, timing, election, window, features, counterMax, reconfiguration, id);
+        return new ZabConfig(self, ensembleConfig, timing, election, window, features, counterMax, reconfiguration, id);
     }
 
     /** Returns a copy with a limit for silence that is shorter than the limit for acknowledgements. */
     public ZabConfig withSilenceLimit(int ticks) {
         return new ZabConfig(
                 self,
-                membership,
+                ensembleConfig,
                 new Timing(timing.tickNanos, timing.initLimitTicks, timing.syncLimitTicks, ticks),
                 election,
                 window,

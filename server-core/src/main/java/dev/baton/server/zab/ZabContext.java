@@ -1,7 +1,7 @@
 package dev.baton.server.zab;
 
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.quorum.JointQuorum;
-import dev.baton.server.quorum.Membership;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.election.Election;
 import dev.baton.server.zab.election.HistoryReport;
@@ -67,8 +67,8 @@ final class ZabContext {
     private OptionalLong suspect = OptionalLong.empty();
 
     private boolean halted;
-    private Membership active;
-    private @Nullable Membership pending;
+    private EnsembleConfig active;
+    private @Nullable EnsembleConfig pending;
     private QuorumVerifier quorum;
 
     ZabContext(ZabConfig config, PersistentZabState state) {
@@ -79,19 +79,21 @@ final class ZabContext {
         this.currentEpoch = state.currentEpoch();
         this.lists = new MemberLists(config);
         this.active = lists.inForce(state.ensemble());
-        this.quorum = active.quorum();
+        this.quorum = QuorumVerifier.of(active);
         this.guard = new EnsembleGuard(this, state.ensemble());
         this.election = new Election(config.self(), active, config.election(), this::sendVote);
         boolean newDisk = acceptedEpoch == 0 && log.last() == Zxid.NONE;
         election.histories().restore(state.ensemble().reported(), newDisk, lists.areForced());
         ZabConfig.Reconfiguration changes = config.reconfiguration();
         if (lists.areByFiles()) {
-            election.believeListsOfLeaders(this::parse);
+            election.believeListsOfLeaders();
         } else if (changes != null) {
             election.relayVotes();
         }
-        Membership lastSeen =
-                changes == null || lists.areByFiles() ? lists.proposed(state.ensemble()) : changes.lastSeen();
+        // A configuration that a leader has proposed with its epoch is in no log. It may be in force, too.
+        EnsembleConfig lastSeen = changes == null
+                ? null
+                : ZabConfig.latest(changes.lastSeen(), state.ensemble().pending());
         if (lastSeen != null && lastSeen.version() > active.version()) {
             configure(active, lastSeen);
         } else if (lists.areByFiles()) {
@@ -140,49 +142,48 @@ final class ZabContext {
      * acknowledgements may be necessary.
      */
     boolean isObserver() {
-        return active.observers().contains(self()) && !quorum.isVoter(self());
+        return active.isObserver(self()) && !quorum.isVoter(self());
     }
 
     /** Returns the configuration in force. */
-    Membership active() {
+    EnsembleConfig active() {
         return active;
     }
 
     /** Returns a later configuration that was proposed, and whose commit this member has not received. */
     @Nullable
-    Membership pending() {
+    EnsembleConfig pending() {
         return pending;
     }
 
-    /** Returns whether the membership may change by transactions. */
+    /** Returns whether the configuration may change by transactions. */
     boolean isReconfiguring() {
         return config.reconfiguration() != null && !lists.areByFiles();
     }
 
-    /** Returns the configuration in a message, or null if there is none or the membership cannot change. */
+    /** Returns the configuration in a message, or null if there is none or the configuration cannot change. */
     @Nullable
-    Membership parse(String text) {
-        ZabConfig.Reconfiguration changes = config.reconfiguration();
-        return changes == null || text.isEmpty() ? null : changes.codec().parse(text);
+    EnsembleConfig parse(String text) {
+        return config.reconfiguration() == null ? null : Notification.parseConfig(text);
     }
 
     /**
      * Takes note of a proposed configuration. This member may miss its commit. So from now on, it commits nothing
      * without a quorum of that configuration.
      */
-    void see(Membership next) {
-        Membership last = pending == null ? active : pending;
+    void see(EnsembleConfig next) {
+        EnsembleConfig last = pending == null ? active : pending;
         if (next.version() > last.version()) {
             configure(active, next);
         }
     }
 
     /** Activates a committed configuration, and forgets earlier ones. Returns whether the members have changed. */
-    boolean activate(Membership next) {
+    boolean activate(EnsembleConfig next) {
         if (next.version() <= active.version()) {
             return false;
         }
-        boolean changed = !sameMembers(active, next);
+        boolean changed = !active.hasSameEntries(next);
         boolean superseded = pending != null && pending.version() <= next.version();
         configure(next, superseded ? null : pending);
         guard.save();
@@ -200,7 +201,7 @@ final class ZabContext {
      * Takes over the configuration with which the leader's epoch begins. A later pending configuration that is not in
      * this member's log comes from an abandoned history.
      */
-    void adoptConfiguration(@Nullable Membership fromLeader) {
+    void adoptConfiguration(@Nullable EnsembleConfig fromLeader) {
         if (fromLeader == null) {
             return;
         }
@@ -212,28 +213,18 @@ final class ZabContext {
         see(fromLeader);
     }
 
-    private void configure(Membership inForce, @Nullable Membership next) {
+    private void configure(EnsembleConfig inForce, @Nullable EnsembleConfig next) {
         active = inForce;
         pending = next;
+        QuorumVerifier present = QuorumVerifier.of(inForce);
         quorum = lists.withFile(
-                inForce, next, next == null ? inForce.quorum() : new JointQuorum(inForce.quorum(), next.quorum()));
+                inForce, next, next == null ? present : new JointQuorum(present, QuorumVerifier.of(next)));
         if (quorum.isVoter(self()) && !inForce.isVoter(self())) {
             // Other members may wait for the vote of this member, although they cannot elect it.
             election.relayVotes();
         }
         election.configure(inForce, quorum);
         out.add(new ZabOutput.Configure(inForce, next));
-    }
-
-    private static boolean sameMembers(Membership one, Membership other) {
-        return one.quorum().equals(other.quorum())
-                && one.observers().equals(other.observers())
-                && withoutVersion(one).equals(withoutVersion(other));
-    }
-
-    private static String withoutVersion(Membership membership) {
-        int version = membership.text().lastIndexOf("version=");
-        return version < 0 ? membership.text() : membership.text().substring(0, version);
     }
 
     long acceptedEpoch() {
@@ -279,9 +270,7 @@ final class ZabContext {
 
     /** Appends an entry to the log, and takes note of the configuration in it. */
     void append(LogEntry entry) {
-        ZabConfig.Reconfiguration changes = config.reconfiguration();
-        Membership next =
-                changes == null || lists.areByFiles() ? null : changes.codec().in(entry);
+        EnsembleConfig next = isReconfiguring() ? entry.ensembleConfig() : null;
         if (next != null) {
             see(next);
         }

@@ -1,6 +1,6 @@
 package dev.baton.server.zab;
 
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.election.Election;
 import dev.baton.server.zab.election.ElectionResult;
@@ -154,7 +154,7 @@ public final class ZabMachine {
     }
 
     /** Returns the configuration in force, as far as this member knows. */
-    public Membership membership() {
+    public EnsembleConfig ensembleConfig() {
         return context.active();
     }
 
@@ -352,7 +352,7 @@ public final class ZabMachine {
      * order with everything else.
      */
     private void hearOfConfiguration(String text, long now) {
-        Membership reported = phase instanceof LookingState ? context.parse(text) : null;
+        EnsembleConfig reported = phase instanceof LookingState ? context.parse(text) : null;
         if (reported != null && context.activate(reported)) {
             changeTo(new LookingState(context, TransitionReason.RECONFIGURED), now);
         }

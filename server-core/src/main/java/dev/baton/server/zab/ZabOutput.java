@@ -1,6 +1,6 @@
 package dev.baton.server.zab;
 
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.identity.EnsembleRecord;
 import dev.baton.server.zab.log.LogEntry;
@@ -175,7 +175,7 @@ public sealed interface ZabOutput {
      * @param active the one in force
      * @param pending a later one that is proposed, null if there is none
      */
-    record Configure(Membership active, @Nullable Membership pending) implements ZabOutput {
+    record Configure(EnsembleConfig active, @Nullable EnsembleConfig pending) implements ZabOutput {
         @Override
         public Kind kind() {
             return Kind.CONFIGURE;

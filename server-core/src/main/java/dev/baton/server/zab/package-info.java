@@ -1,7 +1,7 @@
 /**
  * The ZAB core: {@link dev.baton.server.zab.ZabMachine} is one member of an ensemble as a pure state machine. It takes
  * {@link dev.baton.server.zab.ZabInput}s and gives {@link dev.baton.server.zab.ZabOutput}s. It has no threads, clocks,
- * sockets or files. A transaction is a number and some bytes to it, and it never reads the bytes.
+ * sockets or files. A transaction is a number and some bytes to it. It reads only those of a reconfiguration.
  *
  * <p>{@link dev.baton.server.zab.ZabMachine} describes the phases and the duties of the driver.
  *

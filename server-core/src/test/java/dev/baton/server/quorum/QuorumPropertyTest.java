@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,7 +107,7 @@ class QuorumPropertyTest {
     }
 
     @Test
-    void impossibleMembershipsAreRefused() {
+    void impossibleQuorumsAreRefused() {
         assertThatThrownBy(() -> MajorityQuorum.of(List.of())).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new WeightedQuorum(new TreeMap<>(Map.of(1L, 0L))))
                 .isInstanceOf(IllegalArgumentException.class);
@@ -118,9 +117,6 @@ class QuorumPropertyTest {
         twice.put(1L, new TreeMap<>(Map.of(1L, 1L)));
         twice.put(2L, new TreeMap<>(Map.of(1L, 1L)));
         assertThatThrownBy(() -> new HierarchicalQuorum(twice)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(
-                        () -> new Membership(MajorityQuorum.of(List.of(1L, 2L, 3L)), new TreeSet<>(List.of(3L)), 0, ""))
-                .isInstanceOf(IllegalArgumentException.class);
     }
 
     private static void checkIntersection(List<Integer> quorums) {

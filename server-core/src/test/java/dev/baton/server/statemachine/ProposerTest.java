@@ -3,16 +3,13 @@ package dev.baton.server.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.auth.Identities;
-import dev.baton.server.quorum.MajorityQuorum;
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.TestConfigs;
 import dev.baton.server.session.ClosedSessions;
 import dev.baton.server.session.SessionTracker;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
 import dev.baton.server.zab.ZabConfig;
-import java.util.List;
-import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -30,10 +27,9 @@ class ProposerTest {
     private final Proposer proposer = learner();
 
     private Proposer learner() {
-        Membership membership = new Membership(MajorityQuorum.of(List.of(1L, 2L, 3L)), new TreeSet<>(), 0, "version=0");
         ServerConfig config = TestServer.config()
                 .withLimits(new ServerLimits(8, 1_000, 2_000, 1, ROOM * REQUEST_BYTES, 8, 100))
-                .withEnsemble(ZabConfig.of(SELF, membership, TICK_MILLIS * TestServer.MILLI, 10, 5));
+                .withEnsemble(ZabConfig.of(SELF, TestConfigs.of(3, 0), TICK_MILLIS * TestServer.MILLI, 10, 5));
         ZabConsensus consensus =
                 new ZabConsensus(config.ensemble(), config.features(), 1, turn, RecoveredState.empty());
         SessionTracker<ClientConnection> sessions = new SessionTracker<>(TICK_MILLIS);

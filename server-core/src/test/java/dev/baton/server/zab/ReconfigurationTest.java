@@ -3,17 +3,19 @@ package dev.baton.server.zab;
 import static dev.baton.server.zab.ZabProbe.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.server.quorum.MajorityQuorum;
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.TestConfigs;
+import dev.baton.server.txn.SetDataTxn;
+import dev.baton.server.txn.TxnEntry;
+import dev.baton.server.txn.TxnHeader;
+import dev.baton.server.txn.TxnType;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.election.Vote;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
+import dev.baton.wire.io.WireWriter;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.List;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -26,51 +28,25 @@ class ReconfigurationTest {
     private static final long E2 = Zxid.start(2);
     private static final long OLD = 1;
 
-    private static final class Texts implements MembershipCodec {
-        @Override
-        public @Nullable Membership in(LogEntry entry) {
-            String text = new String(entry.bytes(), StandardCharsets.US_ASCII);
-            return text.contains("/") ? membership(text.substring(0, text.indexOf('@')), entry.zxid()) : null;
-        }
-
-        @Override
-        public @Nullable Membership parse(String text) {
-            int at = text.indexOf('@');
-            return at < 0 ? null : membership(text.substring(0, at), Long.parseLong(text.substring(at + 1), 16));
-        }
-
-        @Override
-        public Membership withVersion(Membership membership, long version) {
-            return membership(membership.text().substring(0, membership.text().indexOf('@')), version);
-        }
-    }
-
-    private static Membership membership(String members, long version) {
-        String[] sides = members.split("/", -1);
-        return new Membership(
-                MajorityQuorum.of(ids(sides[0])),
-                new TreeSet<>(ids(sides[1])),
-                version,
-                members + "@" + Long.toHexString(version));
-    }
-
-    private static List<Long> ids(String text) {
-        return Arrays.stream(text.split(","))
-                .filter(id -> !id.isEmpty())
-                .map(Long::valueOf)
-                .toList();
-    }
-
     private static LogEntry entry(long zxid, String members) {
-        return new LogEntry(zxid, (members + "@").getBytes(StandardCharsets.US_ASCII));
+        byte[] text = text(members, zxid).getBytes(StandardCharsets.UTF_8);
+        WireWriter out = new WireWriter();
+        new TxnEntry(
+                        new TxnHeader(0, 0, zxid, 0, TxnType.RECONFIG),
+                        new SetDataTxn("/zookeeper/config", text, -1),
+                        null)
+                .encode(out);
+        return new LogEntry(zxid, out.toByteArray());
+    }
+
+    private static String text(String members, long version) {
+        return TestConfigs.of(members, version).text();
     }
 
     private static ZabProbe probe(
-            long self, Membership inForce, @Nullable Membership lastSeen, PersistentZabState state) {
+            long self, EnsembleConfig inForce, @Nullable EnsembleConfig lastSeen, PersistentZabState state) {
         return new ZabProbe(
-                ZabConfig.of(self, inForce, 500 * ZabProbe.MILLI, 10, 5)
-                        .withReconfiguration(new ZabConfig.Reconfiguration(new Texts(), lastSeen)),
-                state);
+                ZabConfig.of(self, inForce, 500 * ZabProbe.MILLI, 10, 5).changedByTransactions(lastSeen), state);
     }
 
     private static PeerMessage.LearnerInfo info(long learner, boolean observer) {
@@ -82,7 +58,7 @@ class ReconfigurationTest {
      * the configuration.
      */
     private static ZabProbe leader() {
-        ZabProbe probe = probe(3, membership("1,2,3/", OLD), null, PersistentZabState.empty())
+        ZabProbe probe = probe(3, TestConfigs.of("1,2,3/", OLD), null, PersistentZabState.empty())
                 .elected();
         for (long learner : new long[] {1, 2, 4, 5}) {
             probe.linkUp(learner).from(learner, info(learner, false)).persistAll();
@@ -99,8 +75,8 @@ class ReconfigurationTest {
 
     /** Returns a member that follows member 3 in epoch 1. */
     private static ZabProbe follower(long self, String members) {
-        ZabProbe probe = probe(self, membership(members, OLD), null, PersistentZabState.empty());
-        for (long voter : membership(members, OLD).quorum().voters()) {
+        ZabProbe probe = probe(self, TestConfigs.of(members, OLD), null, PersistentZabState.empty());
+        for (long voter : TestConfigs.of(members, OLD).voters()) {
             if (voter != self) {
                 PeerState state = voter == 3 ? PeerState.LEADING : PeerState.FOLLOWING;
                 probe.from(voter, new PeerMessage.Election(new Notification(state, new Vote(3, 0, 1, 1), "")));
@@ -109,7 +85,7 @@ class ReconfigurationTest {
         probe.linkUp(3)
                 .from(3, new PeerMessage.LeaderInfo(E1, 0x10000, PeerFeatures.NONE))
                 .persistAll();
-        probe.from(3, new PeerMessage.Diff(0)).from(3, new PeerMessage.NewLeader(E1, members + "@1"));
+        probe.from(3, new PeerMessage.Diff(0)).from(3, new PeerMessage.NewLeader(E1, text(members, 1)));
         probe.persistAll().from(3, new PeerMessage.UpToDate());
         assertThat(probe.take()).last().asString().contains("BROADCAST");
         return probe.forget();
@@ -121,15 +97,13 @@ class ReconfigurationTest {
      */
     @Test
     void aMemberKeepsTheListOfALeaderThatSendsNoVersion() {
-        ZabConfig.Reconfiguration files =
-                new ZabConfig.Reconfiguration(new Texts(), null, ZabConfig.Reconfiguration.Source.FILES);
         ZabProbe probe = new ZabProbe(
-                ZabConfig.of(1, membership("1,2,3/", 0), 500 * ZabProbe.MILLI, 10, 5)
-                        .withReconfiguration(files),
+                ZabConfig.of(1, TestConfigs.of("1,2,3/", 0), 500 * ZabProbe.MILLI, 10, 5)
+                        .changedByFiles(),
                 PersistentZabState.empty());
-        probe.follow(3, 1).from(3, new PeerMessage.Diff(0)).from(3, new PeerMessage.NewLeader(E1, "1,2,3/@0"));
+        probe.follow(3, 1).from(3, new PeerMessage.Diff(0)).from(3, new PeerMessage.NewLeader(E1, text("1,2,3/", 0)));
         probe.persistAll().from(3, new PeerMessage.UpToDate());
-        assertThat(probe.storedEnsemble().members()).isEqualTo("1,2,3/@100000000");
+        assertThat(probe.storedEnsemble().active()).isEqualTo(TestConfigs.of("1,2,3/", E1));
     }
 
     @Test
@@ -287,7 +261,7 @@ class ReconfigurationTest {
     /** The only copy of a configuration may be in a log. Then the election needs both the old and the new voters. */
     @Test
     void afterARestartAPendingConfigurationCountsInTheElection() {
-        ZabProbe probe = probe(2, membership("1,2,3/", OLD), membership("2,4,5/", E1 + 1), state(1, 1, E1 + 1));
+        ZabProbe probe = probe(2, TestConfigs.of("1,2,3/", OLD), TestConfigs.of("2,4,5/", E1 + 1), state(1, 1, E1 + 1));
         Vote mine = new Vote(2, E1 + 1, 1, 1);
         probe.from(1, new PeerMessage.Election(new Notification(PeerState.LOOKING, mine, "")));
         probe.from(3, new PeerMessage.Election(new Notification(PeerState.LOOKING, mine, "")));
@@ -306,7 +280,7 @@ class ReconfigurationTest {
      */
     @Test
     void zk1324_aNewLeaderBringsAPendingConfigurationIntoForce() {
-        ZabProbe probe = probe(2, membership("1,2,3/", OLD), membership("2,4,5/", E1 + 1), state(1, 1, E1 + 1));
+        ZabProbe probe = probe(2, TestConfigs.of("1,2,3/", OLD), TestConfigs.of("2,4,5/", E1 + 1), state(1, 1, E1 + 1));
         Vote mine = new Vote(2, E1 + 1, 1, 1);
         for (long voter : new long[] {1, 3, 4, 5}) {
             probe.from(voter, new PeerMessage.Election(new Notification(PeerState.LOOKING, mine, "")));
@@ -335,7 +309,8 @@ class ReconfigurationTest {
     /** If an uncommitted configuration is truncated from the history, the member forgets it. */
     @Test
     void aConfigurationThatIsCutOffIsForgotten() {
-        ZabProbe probe = probe(1, membership("1,2,3/", OLD), membership("1,4,5/", E1 + 2), state(1, 1, E1 + 1, E1 + 2));
+        ZabProbe probe =
+                probe(1, TestConfigs.of("1,2,3/", OLD), TestConfigs.of("1,4,5/", E1 + 2), state(1, 1, E1 + 1, E1 + 2));
         for (long voter : new long[] {2, 3, 4, 5}) {
             PeerState state = voter == 3 ? PeerState.LEADING : PeerState.FOLLOWING;
             probe.from(voter, new PeerMessage.Election(new Notification(state, new Vote(3, E1 + 1, 1, 2), "")));
@@ -354,14 +329,14 @@ class ReconfigurationTest {
      */
     @Test
     void zk1783_theFirstConfigurationGetsAVersion() {
-        ZabProbe probe = probe(3, membership("1,2,3/", 0), null, PersistentZabState.empty())
+        ZabProbe probe = probe(3, TestConfigs.of("1,2,3/", 0), null, PersistentZabState.empty())
                 .elected();
         probe.linkUp(1).from(1, info(1, false));
         assertThat(probe.take()).contains("configure 1,2,3/@0 pending 1,2,3/@100000000");
         probe.persistAll().from(1, new PeerMessage.AckEpoch(0, 0)).persistAll();
         probe.from(1, new PeerMessage.Ack(E1)).persistAll();
         assertThat(probe.take()).contains("configure 1,2,3/@100000000", "to 1: UPTODATE");
-        assertThat(probe.zab.membership().version()).isEqualTo(E1);
+        assertThat(probe.zab.ensembleConfig().version()).isEqualTo(E1);
     }
 
     /**
@@ -369,14 +344,18 @@ class ReconfigurationTest {
      */
     @Test
     void aMemberToBeLearnsTheConfigurationWhileItLooks() {
-        ZabProbe probe = probe(4, membership("1,4/", 0), null, PersistentZabState.empty())
+        ZabProbe probe = probe(4, TestConfigs.of("1,4/", 0), null, PersistentZabState.empty())
                 .forget();
         probe.from(
-                1, new PeerMessage.Election(new Notification(PeerState.FOLLOWING, new Vote(3, 0, 1, 1), "1,2,3/@7")));
+                1,
+                new PeerMessage.Election(
+                        new Notification(PeerState.FOLLOWING, new Vote(3, 0, 1, 1), text("1,2,3/", 7))));
         assertThat(probe.take())
                 .startsWith("configure 1,2,3/@7", "LOOKING ELECTION RECONFIGURED")
                 .anyMatch(order -> order.startsWith("to 3: LOOKING"));
-        probe.from(3, new PeerMessage.Election(new Notification(PeerState.LEADING, new Vote(3, 0, 1, 1), "1,2,3/@7")));
+        probe.from(
+                3,
+                new PeerMessage.Election(new Notification(PeerState.LEADING, new Vote(3, 0, 1, 1), text("1,2,3/", 7))));
         assertThat(probe.take()).contains("FOLLOWING DISCOVERY ELECTED", "connect 3");
     }
 
@@ -387,7 +366,7 @@ class ReconfigurationTest {
      */
     @Test
     void aMemberWithoutAVotePassesOnTheBestVoteInOneRound() {
-        ZabProbe probe = probe(5, membership("1,2,3/", OLD), null, PersistentZabState.empty());
+        ZabProbe probe = probe(5, TestConfigs.of("1,2,3/", OLD), null, PersistentZabState.empty());
         probe.pass(500 * ZabProbe.MILLI);
         probe.from(1, new PeerMessage.Election(new Notification(PeerState.LOOKING, new Vote(3, 9, 4, 1), "")));
         assertThat(probe.take()).contains("to 1: LOOKING 3(0x9 e1)/r4", "to 2: LOOKING 3(0x9 e1)/r4");
@@ -403,12 +382,14 @@ class ReconfigurationTest {
         assertThat(probe.take()).containsExactly("disconnect 1 CONFIG_TOO_NEW");
     }
 
-    /** Without the option, a member ignores configurations in messages, and the membership never changes. */
+    /** Without the option, a member ignores configurations in messages, and the configuration never changes. */
     @Test
     void withoutTheOptionConfigurationsAreIgnored() {
         ZabProbe probe = new ZabProbe(4, 3, PersistentZabState.empty()).forget();
         probe.from(
-                1, new PeerMessage.Election(new Notification(PeerState.FOLLOWING, new Vote(3, 0, 1, 1), "1,2,5/@7")));
+                1,
+                new PeerMessage.Election(
+                        new Notification(PeerState.FOLLOWING, new Vote(3, 0, 1, 1), text("1,2,5/", 7))));
         assertThat(probe.take()).noneMatch(order -> order.startsWith("configure"));
     }
 }

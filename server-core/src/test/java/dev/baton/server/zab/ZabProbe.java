@@ -2,8 +2,7 @@ package dev.baton.server.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.server.quorum.MajorityQuorum;
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.TestConfigs;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.election.Vote;
@@ -13,7 +12,6 @@ import dev.baton.server.zab.log.Zxid;
 import dev.baton.server.zab.log.ZxidRanges;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
@@ -44,17 +42,14 @@ final class ZabProbe {
     ZabProbe(long self, int voters, PersistentZabState state, UnaryOperator<ZabConfig> change) {
         this.self = self;
         this.voters = voters;
-        TreeSet<Long> observers = new TreeSet<>(List.of((long) voters + 1));
-        Membership membership = new Membership(
-                MajorityQuorum.of(LongStream.rangeClosed(1, voters).boxed().toList()), observers, 0, "config");
-        zab = new ZabMachine(change.apply(ZabConfig.of(self, membership, TICK, 10, 5)), state);
+        zab = new ZabMachine(change.apply(ZabConfig.of(self, TestConfigs.of(voters, 1), TICK, 10, 5)), state);
         step(new ZabInput.Start());
     }
 
     /** Creates a voter with the given configuration. */
     ZabProbe(ZabConfig config, PersistentZabState state) {
         self = config.self();
-        voters = config.membership().quorum().voters().size();
+        voters = config.ensembleConfig().voters().size();
         zab = new ZabMachine(config, state);
         step(new ZabInput.Start());
     }
@@ -290,10 +285,8 @@ final class ZabProbe {
             }
             case CONFIGURE -> {
                 ZabOutput.Configure configure = (ZabOutput.Configure) order;
-                yield "configure " + configure.active().text()
-                        + (configure.pending() == null
-                                ? ""
-                                : " pending " + configure.pending().text());
+                yield "configure " + TestConfigs.describe(configure.active())
+                        + (configure.pending() == null ? "" : " pending " + TestConfigs.describe(configure.pending()));
             }
             case SYNCED -> "synced " + ((ZabOutput.Synced) order).request().cxid();
             case HALT -> "halt " + ((ZabOutput.Halt) order).reason();

@@ -1,9 +1,7 @@
 package dev.baton.simulation.check;
 
 import dev.baton.server.ensemble.EnsembleConfig;
-import dev.baton.server.quorum.Membership;
 import dev.baton.server.quorum.QuorumVerifier;
-import dev.baton.server.statemachine.TxnMembershipCodec;
 import dev.baton.server.zab.identity.EnsembleRecord;
 import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.LogEntry;
@@ -49,10 +47,8 @@ final class ListInForce {
     /** Takes the list with which a leader begins its epoch, if the members' files contain the lists. */
     void onEstablished(int leader, long epoch, SimDisk disk) {
         EnsembleRecord stored = disk.ensemble();
-        String text = stored.proposed().isEmpty() ? stored.members() : stored.proposed();
-        QuorumVerifier next = text.isEmpty()
-                ? quorum
-                : EnsembleConfig.parse(text).membership().quorum();
+        EnsembleConfig last = stored.pending() == null ? stored.active() : stored.pending();
+        QuorumVerifier next = last == null ? quorum : QuorumVerifier.of(last);
         if (!next.equals(quorum)) {
             change(leader, next, disk.ordered().lastZxid(), disk.ordered().lastChain());
         }
@@ -60,9 +56,9 @@ final class ListInForce {
 
     /** Takes the list in a committed transaction, if it contains one. */
     void onDecided(int leader, LogEntry entry, long chain) {
-        Membership next = TxnMembershipCodec.INSTANCE.in(entry);
+        EnsembleConfig next = entry.ensembleConfig();
         if (next != null) {
-            change(leader, next.quorum(), entry.zxid(), chain);
+            change(leader, QuorumVerifier.of(next), entry.zxid(), chain);
         }
     }
 

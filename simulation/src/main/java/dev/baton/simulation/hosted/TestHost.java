@@ -4,8 +4,8 @@ import dev.baton.client.session.Chroot;
 import dev.baton.client.session.HostPort;
 import dev.baton.client.session.SessionConfig;
 import dev.baton.client.session.SessionTicket;
-import dev.baton.server.quorum.MajorityQuorum;
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.ReaperPolicy;
 import dev.baton.server.statemachine.ServerConfig;
@@ -17,12 +17,12 @@ import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.instrument.SimulatedJdk;
 import dev.baton.simulation.net.Host;
 import dev.baton.simulation.net.Network;
+import dev.baton.simulation.operator.MemberPlan;
 import dev.baton.simulation.process.SimCluster;
 import dev.baton.simulation.process.SimServer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -68,13 +68,9 @@ public final class TestHost implements SimCluster {
     private TestHost(long seed, boolean printing) {
         context = new SimContext(seed, printing);
         network = new Network(context, LATENCY_NANOS);
-        Membership membership = new Membership(
-                MajorityQuorum.of(LongStream.rangeClosed(1, MEMBERS).boxed().toList()),
-                new TreeSet<>(),
-                0,
-                "version=0");
+        EnsembleConfig ensembleConfig = MemberPlan.ensembleConfig(MEMBERS, 0);
         historyChecker = new HistoryChecker(
-                context, membership.quorum(), sid -> member(sid).disk(), "/");
+                context, QuorumVerifier.of(ensembleConfig), sid -> member(sid).disk(), "/");
         for (int sid = 1; sid <= MEMBERS; sid++) {
             ServerConfig config = ServerConfig.standalone(SessionPasswords.apacheCompatible())
                     .withSessions(new SessionPolicy(TICK_MILLIS, SESSION_MILLIS_MIN, SESSION_MILLIS_MAX))
@@ -82,7 +78,7 @@ public final class TestHost implements SimCluster {
                     .withFeatures(new ServerConfig.Features(true, true, false))
                     .withSeed(context.chance("member " + sid).nextLong())
                     .withEnsemble(
-                            ZabConfig.of(sid, membership, TICK_MILLIS * SimContext.MILLI, INIT_LIMIT, SYNC_LIMIT));
+                            ZabConfig.of(sid, ensembleConfig, TICK_MILLIS * SimContext.MILLI, INIT_LIMIT, SYNC_LIMIT));
             SimServer server = new SimServer(this, config, sid, LATENCY_NANOS);
             servers.add(server);
             hosts.put(host(sid).toString(), server);

@@ -2,7 +2,6 @@ package dev.baton.simulation.operator;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
-import dev.baton.server.quorum.Membership;
 import dev.baton.simulation.context.SeededRandom;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -79,14 +78,23 @@ public record MemberPlan(Way way, List<SortedSet<Long>> lists) {
     }
 
     /** Returns the list of members at the start. */
-    public Membership first() {
-        return membership(lists.get(0));
+    public EnsembleConfig first() {
+        return ensembleConfig(lists.get(0));
     }
 
     /** Returns the list with these voters, as an operator writes it into a file. */
-    static Membership membership(Collection<Long> voters) {
-        return EnsembleConfig.of(voters.stream().map(MemberPlan::entry).toList(), 0)
-                .membership();
+    static EnsembleConfig ensembleConfig(Collection<Long> voters) {
+        return EnsembleConfig.of(voters.stream().map(MemberPlan::entry).toList());
+    }
+
+    /** Returns a configuration in which the first machines vote and the next ones observe. It has no ports for clients. */
+    public static EnsembleConfig ensembleConfig(int voters, int observers) {
+        List<EnsembleMember> members = new ArrayList<>();
+        for (long machine = 1; machine <= voters + observers; machine++) {
+            EnsembleMember member = entry(machine).withClientAddress("", EnsembleMember.NO_PORT);
+            members.add(machine <= voters ? member : member.asObserver());
+        }
+        return EnsembleConfig.of(members);
     }
 
     static EnsembleMember entry(long machine) {

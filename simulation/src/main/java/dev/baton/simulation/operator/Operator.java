@@ -1,5 +1,6 @@
 package dev.baton.simulation.operator;
 
+import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.check.HistoryChecker;
@@ -129,7 +130,7 @@ public final class Operator {
     /** Stops the server that serves alone, and starts all three members in any order within initLimit. */
     private void growFromOne(SortedSet<Long> to) {
         machine(1).crash();
-        historyChecker.beginEnsemble(MemberPlan.membership(to).quorum());
+        historyChecker.beginEnsemble(QuorumVerifier.of(MemberPlan.ensembleConfig(to)));
         for (long member : to) {
             configure(member, to);
             context.events().after(random.nanos(tickNanos * 3), () -> start(member));
@@ -260,7 +261,7 @@ public final class Operator {
                 .configure(
                         voters.size() == 1
                                 ? alone(config)
-                                : config.withEnsemble(zab.withMembership(MemberPlan.membership(voters))));
+                                : config.withEnsemble(zab.withEnsembleConfig(MemberPlan.ensembleConfig(voters))));
     }
 
     private static ServerConfig alone(ServerConfig config) {

@@ -1,9 +1,8 @@
 package dev.baton.simulation.process;
 
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.statemachine.EnsembleConfigChange;
 import dev.baton.server.statemachine.ServerConfig;
-import dev.baton.server.statemachine.TxnMembershipCodec;
 import dev.baton.server.zab.ZabConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConfigFile {
     private @Nullable ServerConfig written;
-    private @Nullable Membership active;
-    private @Nullable Membership proposed;
+    private @Nullable EnsembleConfig active;
+    private @Nullable EnsembleConfig proposed;
 
     ConfigFile(ServerConfig config) {
         written = config;
@@ -39,12 +38,8 @@ final class ConfigFile {
         if (config == null || zab == null) {
             return config;
         }
-        ZabConfig listed = active == null ? zab : zab.withMembership(active);
-        return config.withEnsemble(
-                proposed == null
-                        ? listed
-                        : listed.withReconfiguration(
-                                new ZabConfig.Reconfiguration(TxnMembershipCodec.INSTANCE, proposed)));
+        ZabConfig listed = active == null ? zab : zab.withEnsembleConfig(active);
+        return config.withEnsemble(proposed == null ? listed : listed.changedByTransactions(proposed));
     }
 
     /** Stores the lists of a reconfiguration. A removed member keeps the last list that contains it. */
@@ -53,8 +48,8 @@ final class ConfigFile {
             return;
         }
         proposed = change.pending();
-        Membership next = change.active();
-        boolean listed = next.isVoter(self) || next.observers().contains(self);
+        EnsembleConfig next = change.active();
+        boolean listed = next.members().containsKey(self);
         if (listed && next.version() > (active == null ? 0 : active.version())) {
             active = next;
         }

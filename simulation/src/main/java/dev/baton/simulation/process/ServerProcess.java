@@ -12,7 +12,6 @@ import dev.baton.server.net.client.ClientSecurity;
 import dev.baton.server.net.peer.PeerSecurity;
 import dev.baton.server.net.peer.PeerSettings;
 import dev.baton.server.net.peer.PeerTransport;
-import dev.baton.server.quorum.Membership;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerOutbox;
 import dev.baton.server.statemachine.ServerStateMachine;
@@ -24,8 +23,6 @@ import dev.baton.simulation.socket.SimEventLoop;
 import dev.baton.simulation.socket.SimSockets;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -87,15 +84,11 @@ final class ServerProcess {
     }
 
     private static PeerSettings settings(ZabConfig config, boolean unlistedAllowed) {
-        Membership membership = config.membership();
-        SortedMap<Long, PeerSettings.Address> addresses = new TreeMap<>();
-        membership.quorum().voters().forEach(sid -> addresses.put(sid, address(sid, true)));
-        membership.observers().forEach(sid -> addresses.put(sid, address(sid, false)));
         long syncMillis =
                 config.timing().tickNanos() / SimContext.MILLI * config.timing().initLimitTicks();
         return new PeerSettings(
                 config.self(),
-                addresses,
+                PeerSettings.addresses(config.ensembleConfig()),
                 CONNECT_MILLIS,
                 (int) syncMillis,
                 HANDSHAKE_MILLIS,
@@ -104,10 +97,6 @@ final class ServerProcess {
                 unlistedAllowed,
                 false,
                 PeerSecurity.NONE);
-    }
-
-    private static PeerSettings.Address address(long sid, boolean voter) {
-        return new PeerSettings.Address(HOST + sid, Network.QUORUM_PORT, Network.ELECTION_PORT, voter);
     }
 
     /** Binds the ports and starts the server. The process can end before that is complete. */

@@ -3,10 +3,8 @@ package dev.baton.simulation.run;
 import dev.baton.client.session.Chroot;
 import dev.baton.client.session.HostPort;
 import dev.baton.client.session.SessionConfig;
-import dev.baton.server.quorum.HierarchicalQuorum;
-import dev.baton.server.quorum.MajorityQuorum;
-import dev.baton.server.quorum.Membership;
-import dev.baton.server.quorum.QuorumVerifier;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerLimits;
@@ -25,11 +23,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * short epochs, which run out. Times are multiples of the tick. The tick is at most two seconds, the default of Apache
  * ZooKeeper. So the same number of ticks can be a long or a short run.
  *
- * @param membership the members of the ensemble
+ * @param ensembleConfig the members of the ensemble
  * @param nodes the settings of each member
  * @param tickMillis unit of all times
  * @param safetyTicks how long faults occur
@@ -54,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * @param changes how an operator changes the members during the run, or null if they stay the same
  */
 public record SimOptions(
-        Membership membership,
+        EnsembleConfig ensembleConfig,
         List<ServerConfig> nodes,
         long tickMillis,
         int safetyTicks,
@@ -103,14 +99,11 @@ public record SimOptions(
         int voters = random.of(List.of(1, 2, 3, 3, 3, 3, 4, 5, 5));
         int observers = random.oneIn(4) ? 1 : 0;
         long tick = random.of(List.of(500L, 1_000L, 2_000L, 2_000L, 3_000L));
-        SortedSet<Long> observing = new TreeSet<>(
-                LongStream.rangeClosed(voters + 1, voters + observers).boxed().toList());
-        QuorumVerifier quorum = quorum(random, voters);
-        Membership membership = new Membership(quorum, observing, 0, text(quorum, voters, observers));
-        List<ServerConfig> nodes = nodes(random, membership, voters + observers, tick);
+        EnsembleConfig ensembleConfig = ensembleConfig(random, voters, observers);
+        List<ServerConfig> nodes = nodes(random, ensembleConfig, voters + observers, tick);
         long tickNanos = tick * SimContext.MILLI;
         return new SimOptions(
-                membership,
+                ensembleConfig,
                 nodes,
                 tick,
                 random.between(80, 240),
@@ -128,7 +121,7 @@ public record SimOptions(
 
     private SimOptions withChanges(SeededRandom random) {
         MemberPlan plan = MemberPlan.draw(random);
-        Membership first = plan.first();
+        EnsembleConfig first = plan.first();
         boolean byRequests = plan.way() == MemberPlan.Way.REQUESTS;
         List<ServerConfig> machines = nodes(random, first, MemberPlan.MACHINES, tickMillis).stream()
                 .map(node -> node.withFeatures(new ServerConfig.Features(true, false, byRequests).withReadOnlyMode())
@@ -167,28 +160,18 @@ public record SimOptions(
         return List.of(all.get(first), all.get(second));
     }
 
-    /** Returns the configuration of the ensemble as each member stores it. */
-    private static String text(QuorumVerifier quorum, int voters, int observers) {
-        StringBuilder text = new StringBuilder();
-        for (int sid = 1; sid <= voters + observers; sid++) {
-            text.append("server.").append(sid).append("=host").append(sid).append(":2888:3888:");
-            text.append(sid <= voters ? "participant" : "observer").append('\n');
-        }
-        if (quorum instanceof HierarchicalQuorum) {
-            text.append("group.1=1:2:3\ngroup.2=4:5\nweight.4=2\n");
-        }
-        return text.append("version=0").toString();
-    }
-
-    private static QuorumVerifier quorum(SeededRandom random, int voters) {
+    /** Returns the configuration of the ensemble. Some with five voters have groups and weights. */
+    private static EnsembleConfig ensembleConfig(SeededRandom random, int voters, int observers) {
+        EnsembleConfig majority = MemberPlan.ensembleConfig(voters, observers);
         if (voters == 5 && random.oneIn(3)) {
-            return new HierarchicalQuorum(new TreeMap<>(Map.of(
-                    1L, new TreeMap<>(Map.of(1L, 1L, 2L, 1L, 3L, 1L)), 2L, new TreeMap<>(Map.of(4L, 2L, 5L, 1L)))));
+            return majority.withGroups(
+                    new TreeMap<>(Map.of(1L, new TreeSet<>(List.of(1L, 2L, 3L)), 2L, new TreeSet<>(List.of(4L, 5L)))),
+                    new TreeMap<>(Map.of(4L, 2L)));
         }
-        return MajorityQuorum.of(LongStream.rangeClosed(1, voters).boxed().toList());
+        return majority;
     }
 
-    private static List<ServerConfig> nodes(SeededRandom random, Membership membership, int count, long tick) {
+    private static List<ServerConfig> nodes(SeededRandom random, EnsembleConfig ensembleConfig, int count, long tick) {
         long tickNanos = tick * SimContext.MILLI;
         ElectionSettings election = new ElectionSettings(tickNanos / 5, tickNanos / 5, tickNanos * 8, random.oneIn(2));
         ZabConfig.WindowLimits window =
@@ -200,7 +183,7 @@ public record SimOptions(
         List<ServerConfig> nodes = new ArrayList<>();
         for (long sid = 1; sid <= count; sid++) {
             int features = random.oneIn(4) ? FEWEST_FEATURES : PeerFeatures.ALL;
-            ZabConfig zab = ZabConfig.of(sid, membership, tickNanos, INIT_LIMIT, SYNC_LIMIT)
+            ZabConfig zab = ZabConfig.of(sid, ensembleConfig, tickNanos, INIT_LIMIT, SYNC_LIMIT)
                     .withElection(election)
                     .withWindow(window)
                     .withFeatures(features)
@@ -234,13 +217,11 @@ public record SimOptions(
     /** Returns the settings of one more member, which only its own list contains. */
     ServerConfig unlisted() {
         long sid = members() + 1L;
-        List<Long> voters = new ArrayList<>(membership.quorum().voters());
-        voters.add(sid);
-        String text = "server." + sid + "=host" + sid + ":2888:3888:participant\n" + membership.text();
+        List<EnsembleMember> listed = new ArrayList<>(ensembleConfig.members().values());
+        listed.add(MemberPlan.ensembleConfig(members() + 1, 0).member(sid));
         ZabConfig member = Objects.requireNonNull(nodes.get(0).ensemble());
-        Membership own = new Membership(MajorityQuorum.of(voters), membership.observers(), 0, text);
         return nodes.get(0)
-                .withEnsemble(ZabConfig.of(sid, own, tickNanos(), INIT_LIMIT, SYNC_LIMIT)
+                .withEnsemble(ZabConfig.of(sid, EnsembleConfig.of(listed), tickNanos(), INIT_LIMIT, SYNC_LIMIT)
                         .withElection(member.election()));
     }
 

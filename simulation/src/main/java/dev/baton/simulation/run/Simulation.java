@@ -1,6 +1,7 @@
 package dev.baton.simulation.run;
 
 import dev.baton.client.session.HostPort;
+import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.simulation.check.HistoryChecker;
 import dev.baton.simulation.client.LockProgram;
@@ -109,7 +110,9 @@ public final class Simulation implements SimCluster {
         context = new SimContext(seed, printing);
         network = new Network(context, options.networkDelayMax());
         historyChecker = new HistoryChecker(
-                context, options.membership().quorum(), sid -> member(sid).disk());
+                context,
+                QuorumVerifier.of(options.ensembleConfig()),
+                sid -> member(sid).disk());
         for (int i = 1; i <= options.members(); i++) {
             SimServer server = new SimServer(this, options.nodes().get(i - 1), i, options.diskLatencyMax());
             servers.add(server);

@@ -1,7 +1,7 @@
 package dev.baton.simulation.ensemble;
 
-import dev.baton.server.quorum.MajorityQuorum;
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.statemachine.ServerConfig;
@@ -15,6 +15,7 @@ import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.context.ViolationError;
 import dev.baton.simulation.net.Host;
 import dev.baton.simulation.net.Network;
+import dev.baton.simulation.operator.MemberPlan;
 import dev.baton.simulation.process.SimCluster;
 import dev.baton.simulation.process.SimServer;
 import dev.baton.wire.op.OpRequest;
@@ -22,10 +23,8 @@ import dev.baton.wire.session.ConnectRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.LongStream;
 
 /** An ensemble that a test controls: the members, the network, the clients and the virtual time. */
 final class Ensemble implements SimCluster {
@@ -46,15 +45,12 @@ final class Ensemble implements SimCluster {
     Ensemble(long seed, int voters, int observers, UnaryOperator<ServerConfig> change) {
         context = new SimContext(seed, false);
         network = new Network(context, LATENCY);
-        TreeSet<Long> observing = new TreeSet<>(
-                LongStream.rangeClosed(voters + 1, voters + observers).boxed().toList());
-        Membership membership = new Membership(
-                MajorityQuorum.of(LongStream.rangeClosed(1, voters).boxed().toList()), observing, 0, "version=0");
+        EnsembleConfig ensembleConfig = MemberPlan.ensembleConfig(voters, observers);
         historyChecker = new HistoryChecker(
-                context, membership.quorum(), sid -> member(sid).disk());
+                context, QuorumVerifier.of(ensembleConfig), sid -> member(sid).disk());
         ElectionSettings election = new ElectionSettings(50 * MILLI, 50 * MILLI, SECOND, true);
         for (int sid = 1; sid <= voters + observers; sid++) {
-            ZabConfig config = ZabConfig.of(sid, membership, TICK, 10, 5).withElection(election);
+            ZabConfig config = ZabConfig.of(sid, ensembleConfig, TICK, 10, 5).withElection(election);
             ServerConfig node = ServerConfig.standalone(SessionPasswords.apacheCompatible())
                     .withSessions(new SessionPolicy(100, 200, 20_000))
                     .withFeatures(new ServerConfig.Features(true, false, false).withReadOnlyMode())

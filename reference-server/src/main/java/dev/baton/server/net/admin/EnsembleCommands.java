@@ -37,12 +37,12 @@ final class EnsembleCommands {
     /** @throws AdminException for a standalone server */
     static Ensemble ensemble(AdminContext context) {
         ServerView view = context.view();
-        String config = view.configuration();
-        if (config.isEmpty()) {
+        EnsembleConfig config = view.ensembleConfig();
+        if (config == null) {
             throw AdminException.unavailable("This is a standalone server, not a member of an ensemble.");
         }
         return new Ensemble(
-                EnsembleConfig.parse(config),
+                config,
                 context.info().serverId(),
                 context.info().clientAddress(),
                 view.ensemble(),
@@ -74,7 +74,7 @@ final class EnsembleCommands {
         for (EnsembleMember member : ensemble.config().members().values()) {
             if (member.voter()) {
                 voters.with(
-                        Long.toString(member.id()),
+                        Long.toString(member.serverId()),
                         new JsonObject()
                                 .with("server_addresses", List.of(address(member.host(), member.quorumPort())))
                                 .with("election_addresses", List.of(address(member.host(), member.electionPort())))
@@ -86,7 +86,7 @@ final class EnsembleCommands {
     }
 
     private static String clientAddress(Ensemble ensemble, EnsembleMember member) {
-        if (member.id() == ensemble.self()) {
+        if (member.serverId() == ensemble.self()) {
             return ensemble.clientAddress();
         }
         return member.clientPort() == EnsembleMember.NO_PORT

@@ -1,9 +1,11 @@
 package dev.baton.server.net.peer;
 
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of the transport between members.
@@ -64,6 +66,18 @@ public record PeerSettings(
                 false,
                 false,
                 PeerSecurity.NONE);
+    }
+
+    /** Returns the addresses of the members of a configuration in a new map, which is empty for null. */
+    public static SortedMap<Long, Address> addresses(@Nullable EnsembleConfig config) {
+        SortedMap<Long, Address> addresses = new TreeMap<>();
+        if (config != null) {
+            config.members()
+                    .forEach((serverId, member) -> addresses.put(
+                            serverId,
+                            new Address(member.host(), member.quorumPort(), member.electionPort(), member.voter())));
+        }
+        return addresses;
     }
 
     /** Returns a copy with other members. This member keeps its address if it is not among them. */

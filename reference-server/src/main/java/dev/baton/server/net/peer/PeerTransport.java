@@ -14,6 +14,7 @@ import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.election.Notification;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.SortedMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -181,15 +182,18 @@ public final class PeerTransport implements PeerConnections {
     @Override
     public void configure(EnsembleConfigChange change) {
         listsAreFiles = change.byFiles();
+        // If the two configurations have different addresses for a member, the active one counts.
+        SortedMap<Long, PeerSettings.Address> both = PeerSettings.addresses(change.pending());
+        both.putAll(PeerSettings.addresses(change.active()));
         if (listsAreFiles) {
             // The own file has the addresses of its members. While the files differ, further members can vote too.
-            PeerSettings known = settings.withFurtherMembers(PeerAddresses.addresses(change));
+            PeerSettings known = settings.withFurtherMembers(both);
             election.addMembers(known);
             quorum.configure(known);
             return;
         }
-        PeerSettings next = settings.withMembers(PeerAddresses.addresses(change));
-        election.configure(next, PeerAddresses.proposedAddresses(change));
+        PeerSettings next = settings.withMembers(both);
+        election.configure(next, PeerSettings.addresses(change.pending()));
         quorum.configure(next);
         configThread.execute(() -> configWriter.accept(change));
     }

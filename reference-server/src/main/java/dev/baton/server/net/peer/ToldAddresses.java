@@ -1,7 +1,6 @@
 package dev.baton.server.net.peer;
 
-import dev.baton.server.ensemble.EnsembleConfig;
-import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.zab.election.Notification;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -41,18 +40,9 @@ final class ToldAddresses {
     }
 
     private static PeerSettings.@Nullable Address own(long peer, String list) {
-        if (list.isEmpty()) {
-            return null;
-        }
-        try {
-            EnsembleMember own = EnsembleConfig.parse(list).members().get(peer);
-            if (own == null || own.host().equals("0.0.0.0") || own.host().equals("::")) {
-                return null;
-            }
-            return new PeerSettings.Address(own.host(), own.quorumPort(), own.electionPort(), own.voter());
-        } catch (IllegalArgumentException e) {
-            return null;
-        }
+        PeerSettings.Address own =
+                PeerSettings.addresses(Notification.parseConfig(list)).get(peer);
+        return own == null || own.host().equals("0.0.0.0") || own.host().equals("::") ? null : own;
     }
 
     private static boolean isSamePlace(PeerSettings.Address one, PeerSettings.Address other) {

@@ -1,6 +1,6 @@
 package dev.baton.server.zab.election;
 
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.HistoryEnd;
@@ -8,7 +8,6 @@ import dev.baton.server.zab.log.Zxid;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +35,7 @@ public final class Election {
     private static final long UNUSABLE_ZXID = -1;
 
     private final long self;
-    private Membership membership;
+    private EnsembleConfig config;
     private QuorumVerifier quorum;
     private final ElectionSettings settings;
     private final ElectionOutbox out;
@@ -78,8 +77,8 @@ public final class Election {
     /** The end of this member's history at the beginning of the election. */
     private HistoryEnd own = HistoryEnd.NONE;
 
-    /** Reads the lists of members that leaders send. Null if all members have the same list. */
-    private @Nullable Function<String, @Nullable Membership> lists;
+    /** Whether the list of members in a leader's notification counts. False if all members have the same list. */
+    private boolean believesListsOfLeaders;
 
     private PeerState state = PeerState.LOOKING;
     private long round;
@@ -93,10 +92,10 @@ public final class Election {
     private @Nullable ElectionResult result;
     private boolean echoing;
 
-    public Election(long self, Membership membership, ElectionSettings settings, ElectionOutbox out) {
+    public Election(long self, EnsembleConfig config, ElectionSettings settings, ElectionOutbox out) {
         this.self = self;
-        this.membership = membership;
-        this.quorum = membership.quorum();
+        this.config = config;
+        this.quorum = QuorumVerifier.of(config);
         this.settings = settings;
         this.out = out;
         this.histories = new ReportedHistories(self, quorum);
@@ -128,22 +127,20 @@ public final class Election {
     /**
      * Makes this member accept a leader if a quorum of the leader's list follows it. While an operator restarts the
      * members with a new list, their lists differ. A member that is not in the leader's list follows it without a vote.
-     *
-     * @param reader returns the list in a text, or null if it cannot be read
      */
-    public void believeListsOfLeaders(Function<String, @Nullable Membership> reader) {
-        lists = reader;
+    public void believeListsOfLeaders() {
+        believesListsOfLeaders = true;
     }
 
     /**
-     * Changes the membership. If this member looks for a leader, the caller must call {@link #start} afterwards.
+     * Changes the configuration. If this member looks for a leader, the caller must call {@link #start} afterwards.
      *
-     * @param inForce the membership that this member reports. Only its voters can be elected, because members that do
+     * @param inForce the configuration that this member reports. Only its voters can be elected, because members that do
      *     not know a later one would not vote for others
-     * @param deciding the quorum whose votes count: voters of the membership in force, and of a pending one
+     * @param deciding the quorum whose votes count: voters of the configuration in force, and of a pending one
      */
-    public void configure(Membership inForce, QuorumVerifier deciding) {
-        membership = inForce;
+    public void configure(EnsembleConfig inForce, QuorumVerifier deciding) {
+        config = inForce;
         quorum = deciding;
         histories.configure(deciding);
     }
@@ -241,7 +238,7 @@ public final class Election {
         state = PeerState.LOOKING;
         round++;
         joinsOnly = !histories.counts(self);
-        boolean candidate = membership.isVoter(self) && !joinsOnly;
+        boolean candidate = config.isVoter(self) && !joinsOnly;
         initial = candidate ? new Vote(self, own.zxid(), round, own.epoch()) : Vote.ofNonVoter(round);
         proposal = initial;
         ensemble = EnsembleId.NONE;
@@ -419,7 +416,7 @@ public final class Election {
         if (notification.state() != PeerState.LOOKING) {
             return;
         }
-        boolean behind = membership.isVoter(self) && notification.vote().round() < round;
+        boolean behind = config.isVoter(self) && notification.vote().round() < round;
         if (state != PeerState.LOOKING || !quorum.isVoter(from) || behind) {
             send(from);
         }
@@ -433,7 +430,7 @@ public final class Election {
         // No member follows the rounds of a member that gives no vote. So that member must take over a round of the
         // others. If voters that do not reach each other have different rounds, it stays in the first one it has
         // joined.
-        boolean joins = echoing && !membership.isVoter(self) && vote.round() != round && looking.isEmpty();
+        boolean joins = echoing && !config.isVoter(self) && vote.round() != round && looking.isEmpty();
         joins = joins || vote.round() < round && !awaitedTransactions().isEmpty() && !isWithoutData(vote);
         if (vote.zxid() == UNUSABLE_ZXID || vote.round() < round && !joins) {
             return;
@@ -474,12 +471,13 @@ public final class Election {
     }
 
     private QuorumVerifier quorumOf(long leader) {
-        Notification leaderVote = lists == null ? null : settled.of(leader);
-        if (lists == null || leaderVote == null) {
+        Notification leaderVote = believesListsOfLeaders ? settled.of(leader) : null;
+        if (leaderVote == null) {
             return quorum;
         }
-        Membership list = lists.apply(leaderVote.inForce().isEmpty() ? leaderVote.config() : leaderVote.inForce());
-        return list == null ? quorum : list.quorum();
+        EnsembleConfig list =
+                Notification.parseConfig(leaderVote.inForce().isEmpty() ? leaderVote.config() : leaderVote.inForce());
+        return list == null ? quorum : QuorumVerifier.of(list);
     }
 
     private void propose(Vote vote, EnsembleId ofVote) {
@@ -534,7 +532,7 @@ public final class Election {
 
     private void decide(Vote vote) {
         PeerState role;
-        if (membership.observers().contains(self) && !quorum.isVoter(self)) {
+        if (config.isObserver(self) && !quorum.isVoter(self)) {
             role = PeerState.OBSERVING;
         } else {
             role = vote.leader() == self ? PeerState.LEADING : PeerState.FOLLOWING;
@@ -580,6 +578,6 @@ public final class Election {
                         && awaitedTransactions().isEmpty()
                 || state != PeerState.LOOKING;
         Vote ownVote = speaks ? vote() : Vote.ofNonVoter(round);
-        return new Notification(state, ownVote, membership.text()).of(ensemble);
+        return new Notification(state, ownVote, config.text()).of(ensemble);
     }
 }

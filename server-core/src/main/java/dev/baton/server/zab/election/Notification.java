@@ -1,5 +1,6 @@
 package dev.baton.server.zab.election;
 
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.zab.identity.EnsembleId;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,18 @@ public record Notification(
     /** Creates a notification that does not name an ensemble. */
     public Notification(PeerState state, Vote vote, int version, String config) {
         this(state, vote, version, config, "", EnsembleId.NONE, null);
+    }
+
+    /**
+     * Reads the configuration that another member has sent in a notification or in NEWLEADER. Returns null if there is
+     * none, or if it has a form that only Apache ZooKeeper supports.
+     */
+    public static @Nullable EnsembleConfig parseConfig(String text) {
+        try {
+            return text.isEmpty() ? null : EnsembleConfig.parse(text);
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
     }
 
     /** Returns a copy that names the sender's ensemble. */

@@ -1,9 +1,11 @@
 package dev.baton.server.zab.identity;
 
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.zab.log.Zxid;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The information in a data directory about the ensemble to which its history belongs.
@@ -11,9 +13,9 @@ import java.util.TreeMap;
  * @param id identity of the ensemble
  * @param aloneSince last transaction before a server served clients alone on this directory. {@link #NOT_ALONE} if no
  *     server did so since the directory was last part of an ensemble
- * @param members the last list of members in force, with its version; empty if it is not known. The log may contain this
- *     list, but does not say whether it was committed
- * @param proposed a later list that a leader has proposed with its epoch and that may be in force; empty if there is none
+ * @param active the last configuration in force; null if it is not known. The log may contain this configuration,
+ *     but does not say whether it was committed
+ * @param pending a later one that a leader has proposed with its epoch and that may be in force; null if there is none
  * @param name name that an operator gave to the ensemble, empty if none
  * @param copiedUpTo last transaction from the ensemble whose directory was copied; 0 if the directory is no copy.
  *     Configurations up to there belong to the other ensemble
@@ -23,8 +25,8 @@ import java.util.TreeMap;
 public record EnsembleRecord(
         EnsembleId id,
         long aloneSince,
-        String members,
-        String proposed,
+        @Nullable EnsembleConfig active,
+        @Nullable EnsembleConfig pending,
         String name,
         long copiedUpTo,
         SortedMap<Long, HistoryEnd> reported) {
@@ -32,7 +34,7 @@ public record EnsembleRecord(
     public static final long NOT_ALONE = -1;
 
     /** The record of a directory without information: a new one, or one of another version. */
-    public static final EnsembleRecord NONE = new EnsembleRecord(EnsembleId.NONE, NOT_ALONE, "", "", "", 0);
+    public static final EnsembleRecord NONE = new EnsembleRecord(EnsembleId.NONE, NOT_ALONE, null, null, "", 0);
 
     public EnsembleRecord {
         reported = Collections.unmodifiableSortedMap(new TreeMap<>(reported));
@@ -40,8 +42,13 @@ public record EnsembleRecord(
 
     /** Creates the record of a directory that knows nothing about the histories of voters. */
     public EnsembleRecord(
-            EnsembleId id, long aloneSince, String members, String proposed, String name, long copiedUpTo) {
-        this(id, aloneSince, members, proposed, name, copiedUpTo, Collections.emptySortedMap());
+            EnsembleId id,
+            long aloneSince,
+            @Nullable EnsembleConfig active,
+            @Nullable EnsembleConfig pending,
+            String name,
+            long copiedUpTo) {
+        this(id, aloneSince, active, pending, name, copiedUpTo, Collections.emptySortedMap());
     }
 
     /**
@@ -58,7 +65,7 @@ public record EnsembleRecord(
 
     /** Returns this record with another identity. */
     public EnsembleRecord withId(EnsembleId other) {
-        return new EnsembleRecord(other, aloneSince, members, proposed, name, copiedUpTo, reported);
+        return new EnsembleRecord(other, aloneSince, active, pending, name, copiedUpTo, reported);
     }
 
     /**
@@ -66,22 +73,22 @@ public record EnsembleRecord(
      * voters, so it forgets how far their histories have reached.
      */
     public EnsembleRecord servingAlone(long lastZxid) {
-        return new EnsembleRecord(id, isAlone() ? aloneSince : lastZxid, members, proposed, name, copiedUpTo);
+        return new EnsembleRecord(id, isAlone() ? aloneSince : lastZxid, active, pending, name, copiedUpTo);
     }
 
     /** Returns this record for a member whose history an ensemble has taken over. */
     public EnsembleRecord shared() {
-        return new EnsembleRecord(id, NOT_ALONE, members, proposed, name, copiedUpTo, reported);
+        return new EnsembleRecord(id, NOT_ALONE, active, pending, name, copiedUpTo, reported);
     }
 
-    /** Returns this record with other lists of members. */
-    public EnsembleRecord withLists(String inForce, String next) {
+    /** Returns this record with other configurations. */
+    public EnsembleRecord withConfigs(@Nullable EnsembleConfig inForce, @Nullable EnsembleConfig next) {
         return new EnsembleRecord(id, aloneSince, inForce, next, name, copiedUpTo, reported);
     }
 
     /** Returns this record with other ends of histories. */
     public EnsembleRecord withReported(SortedMap<Long, HistoryEnd> ends) {
-        return new EnsembleRecord(id, aloneSince, members, proposed, name, copiedUpTo, ends);
+        return new EnsembleRecord(id, aloneSince, active, pending, name, copiedUpTo, ends);
     }
 
     /**
@@ -91,8 +98,8 @@ public record EnsembleRecord(
      */
     public EnsembleRecord named(String given, EnsembleId own, long copied) {
         return copied == 0
-                ? new EnsembleRecord(own, aloneSince, members, proposed, given, copiedUpTo, reported)
-                : new EnsembleRecord(own, NOT_ALONE, "", "", given, copied);
+                ? new EnsembleRecord(own, aloneSince, active, pending, given, copiedUpTo, reported)
+                : new EnsembleRecord(own, NOT_ALONE, null, null, given, copied);
     }
 
     /** Returns whether a server has served alone on this directory, and no ensemble knows its history yet. */
@@ -114,7 +121,7 @@ public record EnsembleRecord(
         }
         // The server served without a quorum, so no earlier list of members is in force.
         return lastZxid > aloneSince && Zxid.epoch(lastZxid) == Zxid.epoch(aloneSince)
-                ? withId(EnsembleId.ofStandaloneData(lastZxid, digest)).withLists("", "")
+                ? withId(EnsembleId.ofStandaloneData(lastZxid, digest)).withConfigs(null, null)
                 : shared();
     }
 }

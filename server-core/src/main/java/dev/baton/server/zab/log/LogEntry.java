@@ -1,14 +1,43 @@
 package dev.baton.server.zab.log;
 
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.txn.SetDataTxn;
+import dev.baton.server.txn.TxnEntry;
+import dev.baton.server.txn.TxnType;
+import dev.baton.wire.io.WireReader;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction as ZAB sees it: a number, and bytes that ZAB never reads. Many objects share the array, and none may
- * change it.
+ * A transaction as ZAB sees it: a number and bytes. ZAB reads the bytes only to find a new configuration. Many objects
+ * share the array, and none may change it.
  *
  * @param bytes the encoded {@code TxnEntry}
  */
 public record LogEntry(long zxid, byte[] bytes) {
+    /** The position of the type in an entry: after client, cxid, zxid and time. */
+    private static final int TYPE_OFFSET = Long.BYTES + Integer.BYTES + Long.BYTES + Long.BYTES;
+
+    /**
+     * Returns the configuration that this entry introduces, with the entry's zxid as its version. Returns null for all
+     * other entries, without decoding them.
+     *
+     * @throws IllegalArgumentException if this member cannot read the configuration. Without it, this member would count
+     *     wrong quorums
+     */
+    public @Nullable EnsembleConfig ensembleConfig() {
+        if (bytes.length < TYPE_OFFSET + Integer.BYTES
+                || new WireReader(bytes, TYPE_OFFSET, Integer.BYTES).readInt() != TxnType.RECONFIG.code()) {
+            return null;
+        }
+        byte[] text = ((SetDataTxn) TxnEntry.decode(new WireReader(bytes)).txn()).data();
+        if (text == null) {
+            throw new IllegalArgumentException("a configuration without a text");
+        }
+        return EnsembleConfig.parse(new String(text, StandardCharsets.UTF_8)).withVersion(zxid);
+    }
+
     /** Returns the size that counts towards the limits of the windows. */
     public int sizeBytes() {
         return bytes.length;

@@ -62,11 +62,9 @@ final class Ensemble {
         this.zab = zab;
         this.reconfigurable = reconfigurable;
         this.change = change;
-        roster = EnsembleConfig.of(
-                LongStream.rangeClosed(1, voters + observers)
-                        .mapToObj(sid -> entry(sid, sid <= voters))
-                        .toList(),
-                0);
+        roster = EnsembleConfig.of(LongStream.rangeClosed(1, voters + observers)
+                .mapToObj(sid -> entry(sid, sid <= voters))
+                .toList());
         for (long sid = 1; sid <= voters + observers; sid++) {
             members.add(node(sid, roster));
         }
@@ -78,8 +76,7 @@ final class Ensemble {
 
     private SimNode node(long sid, EnsembleConfig told) {
         ElectionSettings election = new ElectionSettings(50 * MILLI, 50 * MILLI, SECOND, true);
-        ZabConfig config =
-                zab.apply(ZabConfig.of(sid, told.membership(), TICK, 10, 5).withElection(election));
+        ZabConfig config = zab.apply(ZabConfig.of(sid, told, TICK, 10, 5).withElection(election));
         ServerConfig node = change.apply(ServerConfig.standalone(SessionPasswords.apacheCompatible())
                         .withSessions(SESSIONS))
                 .withFeatures(new ServerConfig.Features(true, false, reconfigurable).withReadOnlyMode())
@@ -118,7 +115,7 @@ final class Ensemble {
         long sid = members.size() + 1L;
         List<EnsembleMember> told = new ArrayList<>(roster.members().values());
         told.add(entry(sid, asVoter));
-        SimNode joiner = node(sid, EnsembleConfig.of(told, 0));
+        SimNode joiner = node(sid, EnsembleConfig.of(told));
         members.add(joiner);
         joiner.start();
         return joiner;

@@ -22,7 +22,7 @@ class MemberMonitorTest {
     }
 
     private static ZabConfig withDefaultTick(ZabConfig config) {
-        return ZabConfig.of(config.self(), config.membership(), TICK, 10, 5).withElection(config.election());
+        return ZabConfig.of(config.self(), config.ensembleConfig(), TICK, 10, 5).withElection(config.election());
     }
 
     private static List<String> lost(SimNode by, SimNode member) {

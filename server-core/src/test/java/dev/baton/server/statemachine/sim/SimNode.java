@@ -1,6 +1,6 @@
 package dev.baton.server.statemachine.sim;
 
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.statemachine.ClientChannel;
 import dev.baton.server.statemachine.ClientClose;
 import dev.baton.server.statemachine.PeerCommand;
@@ -48,7 +48,7 @@ final class SimNode {
     String halted;
 
     /** The active configuration that the driver has saved. A crash can lose it. */
-    private Membership kept;
+    private EnsembleConfig kept;
 
     SimNode(Ensemble world, ServerConfig config, SimStorage storage) {
         this.world = world;
@@ -113,7 +113,7 @@ final class SimNode {
         if (!listed || world.random.nextBoolean()) {
             return config;
         }
-        return config.withEnsemble(zab.withMembership(kept));
+        return config.withEnsemble(zab.withEnsembleConfig(kept));
     }
 
     void crash() {

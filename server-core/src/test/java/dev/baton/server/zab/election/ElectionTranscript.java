@@ -2,13 +2,10 @@ package dev.baton.server.zab.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.server.quorum.MajorityQuorum;
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.TestConfigs;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
-import java.util.TreeSet;
-import java.util.stream.LongStream;
 
 /**
  * Runs a script with one member's election, and compares the outputs with the script. A line is an input, and begins
@@ -29,9 +26,8 @@ final class ElectionTranscript {
     private final Election election;
     private ElectionResult seen;
 
-    private ElectionTranscript(long self, List<Long> voters, List<Long> observers, ElectionSettings settings) {
-        Membership membership = new Membership(MajorityQuorum.of(voters), new TreeSet<>(observers), 0, "");
-        election = new Election(self, membership, settings, (to, n) -> effect("to " + to + ": " + n));
+    private ElectionTranscript(long self, EnsembleConfig config, ElectionSettings settings) {
+        election = new Election(self, config, settings, (to, n) -> effect("to " + to + ": " + n));
     }
 
     /** Runs {@code script} as member {@code self} among the voters 1 to {@code voters}. */
@@ -40,9 +36,8 @@ final class ElectionTranscript {
     }
 
     static void play(long self, int voters, ElectionSettings settings, String script) {
-        List<Long> ids = LongStream.rangeClosed(1, voters).boxed().toList();
-        List<Long> observers = self > voters ? List.of(self) : List.of();
-        ElectionTranscript transcript = new ElectionTranscript(self, ids, observers, settings);
+        EnsembleConfig config = TestConfigs.of(voters, (int) Math.max(0, self - voters));
+        ElectionTranscript transcript = new ElectionTranscript(self, config, settings);
         script.lines().filter(line -> !line.startsWith(" ")).forEach(transcript::input);
         assertThat(transcript.actual.toString()).isEqualTo(script);
     }

@@ -1,5 +1,6 @@
 package dev.baton.server.zab.sim;
 
+import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.ZabOutput;
 import dev.baton.server.zab.ZabPhase;
@@ -151,8 +152,7 @@ final class Checks {
         }
         LogEntry last = decided.get(size - 1);
         that(
-                world.membership()
-                        .quorum()
+                QuorumVerifier.of(world.membership())
                         .isQuorum(sid -> has(world.member(sid).disk().durable(), size - 1, last)),
                 "%s is decided, but no quorum has it on disk",
                 last);

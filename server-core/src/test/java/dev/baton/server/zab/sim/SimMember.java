@@ -54,7 +54,7 @@ final class SimMember {
     }
 
     boolean isVoter() {
-        return config.membership().isVoter(id());
+        return config.ensembleConfig().isVoter(id());
     }
 
     int incarnation() {

@@ -1,6 +1,6 @@
 package dev.baton.server.zab.sim;
 
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.server.zab.ZabInput;
@@ -158,7 +158,7 @@ final class SimWorld {
         return checks;
     }
 
-    Membership membership() {
+    EnsembleConfig membership() {
         return options.membership();
     }
 

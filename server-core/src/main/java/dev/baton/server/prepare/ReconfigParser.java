@@ -1,5 +1,10 @@
-package dev.baton.server.ensemble;
+package dev.baton.server.prepare;
 
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -7,7 +12,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the new configuration from a client's {@code reconfig} request. */
-public final class ReconfigParser {
+final class ReconfigParser {
     private static final String SERVER = "server.";
 
     private ReconfigParser() {}
@@ -18,18 +23,24 @@ public final class ReconfigParser {
      *
      * @throws IllegalArgumentException if the text is no such list
      */
-    public static EnsembleConfig absolute(EnsembleConfig present, String newMembers, long version) {
+    static EnsembleConfig absolute(EnsembleConfig present, String newMembers, long version) {
         EnsembleConfig next =
                 EnsembleConfig.parse(newMembers.replace(',', '\n')).withVersion(version);
-        checkNumbers(present, next.members());
-        return next;
+        return checked(present, next);
     }
 
-    /** Checks the numbers of both lists together, since a removed member still has clients during the change. */
-    private static void checkNumbers(EnsembleConfig present, SortedMap<Long, EnsembleMember> next) {
+    /**
+     * Checks the numbers of both lists together, since a removed member still has clients during the change. Also checks
+     * that the members will read the same configuration from its text. A host with a line break would give them another.
+     */
+    private static EnsembleConfig checked(EnsembleConfig present, EnsembleConfig next) {
         SortedSet<Long> all = new TreeSet<>(present.members().keySet());
-        all.addAll(next.keySet());
-        EnsembleConfig.checkNumbers(all);
+        all.addAll(next.members().keySet());
+        EnsembleConfig.checkServerIds(all);
+        if (!EnsembleConfig.parse(next.text()).equals(next)) {
+            throw new IllegalArgumentException("a host has characters that change the text of the configuration");
+        }
+        return next;
     }
 
     /**
@@ -43,7 +54,7 @@ public final class ReconfigParser {
      * @throws IllegalArgumentException if the present list has groups, an entry has a wrong format, or two members
      *     would share an address
      */
-    public static EnsembleConfig incremental(
+    static EnsembleConfig incremental(
             EnsembleConfig present, @Nullable String joining, @Nullable String leaving, long version) {
         if (!present.groups().isEmpty()) {
             throw new IllegalArgumentException("with groups, all members have to be given");
@@ -54,22 +65,36 @@ public final class ReconfigParser {
         }
         for (String entry : parts(joining)) {
             EnsembleMember joiner = joiner(entry);
-            next.remove(joiner.id());
+            next.remove(joiner.serverId());
             for (EnsembleMember other : next.values()) {
-                if (joiner.collidesWith(other)) {
+                if (endpoints(joiner).stream().anyMatch(endpoints(other)::contains)) {
                     throw new IllegalArgumentException(joiner + " shares an address with " + other);
                 }
             }
-            next.put(joiner.id(), joiner);
+            next.put(joiner.serverId(), joiner);
         }
-        checkNumbers(present, next);
-        return new EnsembleConfig(next, new TreeMap<>(), new TreeMap<>(), version);
+        return checked(present, EnsembleConfig.of(next.values()).withVersion(version));
+    }
+
+    /** Returns the addresses and ports of a member that no other member can have. */
+    private static List<String> endpoints(EnsembleMember member) {
+        List<String> all = new ArrayList<>();
+        if (member.quorumPort() != 0) {
+            all.add(member.host() + " " + member.quorumPort());
+        }
+        if (member.electionPort() != 0) {
+            all.add(member.host() + " " + member.electionPort());
+        }
+        if (member.clientPort() > 0 && !member.clientHost().isEmpty()) {
+            all.add(member.clientHost() + " " + member.clientPort());
+        }
+        return all;
     }
 
     private static String[] parts(@Nullable String list) {
         return list == null
                 ? new String[0]
-                : java.util.Arrays.stream(list.split(","))
+                : Arrays.stream(list.split(","))
                         .map(String::trim)
                         .filter(part -> !part.isEmpty())
                         .toArray(String[]::new);
