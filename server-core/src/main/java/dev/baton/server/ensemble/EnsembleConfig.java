@@ -82,7 +82,7 @@ public record EnsembleConfig(
         return builder.build();
     }
 
-    /** A reader of single entries, for a file that has other options too. After a wrong entry, it takes further ones. */
+    /** A reader of single entries, for a file with other options. After a wrong entry, it takes further ones. */
     public static final class Builder {
         private final SortedMap<Long, EnsembleMember> members = new TreeMap<>();
         private final SortedMap<Long, SortedSet<Long>> groups = new TreeMap<>();

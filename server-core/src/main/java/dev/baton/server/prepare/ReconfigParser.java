@@ -30,8 +30,9 @@ final class ReconfigParser {
     }
 
     /**
-     * Checks the numbers of both lists together, since a removed member still has clients during the change. Also checks
-     * that the members will read the same configuration from its text. A host with a line break would give them another.
+     * Checks the numbers of both lists together, since a removed member still has clients during the change. Also
+     * checks that the members will read the same configuration from its text. A host with a line break would give them
+     * another.
      */
     private static EnsembleConfig checked(EnsembleConfig present, EnsembleConfig next) {
         SortedSet<Long> all = new TreeSet<>(present.members().keySet());
@@ -45,8 +46,8 @@ final class ReconfigParser {
 
     /**
      * Returns the present list with some members removed and others added. Unknown numbers in {@code leaving} have no
-     * effect. A joining member replaces the one with the same number. The last byte of a new member's number must differ
-     * from those of all present members.
+     * effect. A joining member replaces the one with the same number. The last byte of a new member's number must
+     * differ from those of all present members.
      *
      * @param joining {@code server.N=...} entries with all three ports, separated by commas
      * @param leaving numbers, separated by commas

@@ -6,8 +6,8 @@ import java.util.TreeSet;
 import java.util.function.LongPredicate;
 
 /**
- * A quorum of the present configuration together with a quorum of the next one. While a new configuration is proposed and not
- * yet committed, every decision needs both.
+ * A quorum of the present configuration together with a quorum of the next one. While a new configuration is proposed
+ * and not yet committed, every decision needs both.
  */
 public record JointQuorum(QuorumVerifier present, QuorumVerifier next) implements QuorumVerifier {
     @Override

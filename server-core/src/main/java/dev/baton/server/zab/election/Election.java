@@ -67,8 +67,8 @@ public final class Election {
     private boolean abstains;
 
     /**
-     * Whether this member gives no vote in the present round, but follows a leader that others have elected. It has less
-     * than it had before.
+     * Whether this member gives no vote in the present round, but follows a leader that others have elected. It has
+     * less than it had before.
      */
     private boolean joinsOnly;
 
@@ -107,8 +107,8 @@ public final class Election {
     }
 
     /**
-     * Sends the histories of the voters to all members that understand them. These notifications contain no vote. A member
-     * that has just lost its leader could otherwise take a late one for the proof that the leader still leads.
+     * Sends the histories of the voters to all members that understand them. These notifications contain no vote. A
+     * member that has just lost its leader could otherwise take a late one for the proof that the leader still leads.
      */
     public void sendReports() {
         Notification report = new Notification(PeerState.OBSERVING, Vote.ofNonVoter(round), "");
@@ -135,8 +135,8 @@ public final class Election {
     /**
      * Changes the configuration. If this member looks for a leader, the caller must call {@link #start} afterwards.
      *
-     * @param inForce the configuration that this member reports. Only its voters can be elected, because members that do
-     *     not know a later one would not vote for others
+     * @param inForce the configuration that this member reports. Only its voters can be elected, because members that
+     *     do not know a later one would not vote for others
      * @param deciding the quorum whose votes count: voters of the configuration in force, and of a pending one
      */
     public void configure(EnsembleConfig inForce, QuorumVerifier deciding) {
@@ -166,16 +166,16 @@ public final class Election {
     }
 
     /**
-     * Returns whether this member has waited for every voter as long as {@link #awaitVoters} says. A member also accepts
-     * a leader that others have elected, and they have waited themselves.
+     * Returns whether this member has waited for every voter as long as {@link #awaitVoters} says. A member also
+     * accepts a leader that others have elected, and they have waited themselves.
      */
     public boolean hasAwaitedVoters(long nowNanos) {
         return nowNanos >= votersAwaitedUntil;
     }
 
     /**
-     * Returns the voters that had transactions when this member last heard them, if it has no candidate with data now. It
-     * then gives no vote. Otherwise the members could begin without these transactions.
+     * Returns the voters that had transactions when this member last heard them, if it has no candidate with data now.
+     * It then gives no vote. Otherwise the members could begin without these transactions.
      */
     public SortedSet<Long> awaitedTransactions() {
         return isUndecided() && isWithoutData(proposal) ? withTransactions : Collections.emptySortedSet();

@@ -23,8 +23,8 @@ public record LogEntry(long zxid, byte[] bytes) {
      * Returns the configuration that this entry introduces, with the entry's zxid as its version. Returns null for all
      * other entries, without decoding them.
      *
-     * @throws IllegalArgumentException if this member cannot read the configuration. Without it, this member would count
-     *     wrong quorums
+     * @throws IllegalArgumentException if this member cannot read the configuration. Without it, this member would
+     *     count wrong quorums
      */
     public @Nullable EnsembleConfig ensembleConfig() {
         if (bytes.length < TYPE_OFFSET + Integer.BYTES
