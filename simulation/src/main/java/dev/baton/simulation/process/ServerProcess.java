@@ -79,8 +79,7 @@ final class ServerProcess {
                 () -> 0,
                 driver::input,
                 change -> {},
-                new PeerTransport.Blocking(
-                        worker, worker, name -> SimSockets.ip(Integer.parseInt(name.substring(HOST.length())), name)));
+                new PeerTransport.Blocking(worker, worker, SimSockets::resolve));
     }
 
     private static PeerSettings settings(ZabConfig config, boolean unlistedAllowed) {
