@@ -2,6 +2,7 @@ package dev.baton.simulation.ensemble;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.statemachine.ServerConfig;
@@ -72,7 +73,7 @@ final class Ensemble implements SimCluster {
                 .toList();
         historyChecker = new HistoryChecker(
                 context,
-                EnsembleConfig.of(firstMembers, 0).membership().quorum(),
+                QuorumVerifier.of(EnsembleConfig.of(firstMembers)),
                 id -> member(id).disk());
         firstMembers.forEach(member -> add(firstMembers));
     }
@@ -85,7 +86,7 @@ final class Ensemble implements SimCluster {
     /** Adds the member with the next number. Its configuration lists these members. */
     private SimServer add(List<EnsembleMember> listed) {
         int id = servers.size() + 1;
-        ZabConfig zab = ZabConfig.of(id, EnsembleConfig.of(listed, 0).membership(), TICK, 10, 5)
+        ZabConfig zab = ZabConfig.of(id, EnsembleConfig.of(listed), TICK, 10, 5)
                 .withElection(new ElectionSettings(50 * MILLI, 50 * MILLI, SECOND, true));
         ServerConfig config = change.apply(ServerConfig.standalone(SessionPasswords.apacheCompatible())
                 .withSessions(new SessionPolicy(100, 200, 20_000))

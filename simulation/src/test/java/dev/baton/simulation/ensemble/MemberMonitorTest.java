@@ -21,7 +21,7 @@ class MemberMonitorTest {
     private static ServerConfig withDefaultTick(ServerConfig config) {
         ZabConfig zab = config.ensemble();
         return config.withEnsemble(
-                ZabConfig.of(zab.self(), zab.membership(), TICK, 10, 5).withElection(zab.election()));
+                ZabConfig.of(zab.self(), zab.ensembleConfig(), TICK, 10, 5).withElection(zab.election()));
     }
 
     private List<String> lost(SimServer by, SimServer member) {
