@@ -1,8 +1,10 @@
 package dev.baton.server.zab;
 
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.zab.election.ElectionSettings;
 import dev.baton.server.zab.log.Zxid;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param reconfiguration how the configuration may change; null if it may not
  * @param newEnsembleId the identity that this member gives to an ensemble that has none, if it is the leader; 0 for
  *     none
+ * @param isStandalone whether the server serves alone. Its configuration then has one voter without an address
  */
 public record ZabConfig(
         long self,
@@ -27,7 +30,8 @@ public record ZabConfig(
         int features,
         long counterMax,
         @Nullable Reconfiguration reconfiguration,
-        long newEnsembleId) {
+        long newEnsembleId,
+        boolean isStandalone) {
     /**
      * How the configuration changes.
      *
@@ -104,39 +108,55 @@ public record ZabConfig(
                 PeerFeatures.ALL,
                 Zxid.COUNTER_MAX - 1,
                 null,
-                0);
+                0,
+                false);
+    }
+
+    /** Returns the settings of a standalone server: an ensemble of one that never elects and keeps no entries for learners. */
+    public static ZabConfig standalone(long self) {
+        return new ZabConfig(
+                self,
+                EnsembleConfig.of(List.of(EnsembleMember.of(self, "", 0, 0))),
+                new Timing(PING_NANOS_MAX, 1, 1, 1),
+                ElectionSettings.DEFAULTS,
+                new WindowLimits(0, 0, 0),
+                PeerFeatures.ALL,
+                Long.MAX_VALUE,
+                null,
+                0,
+                true);
     }
 
     /** Returns a copy with another configuration in force. */
     public ZabConfig withEnsembleConfig(EnsembleConfig known) {
         return new ZabConfig(
-                self, known, timing, election, window, features, counterMax, reconfiguration, newEnsembleId);
+                self, known, timing, election, window, features, counterMax, reconfiguration, newEnsembleId, isStandalone);
     }
 
     public ZabConfig withElection(ElectionSettings settings) {
         return new ZabConfig(
-                self, ensembleConfig, timing, settings, window, features, counterMax, reconfiguration, newEnsembleId);
+                self, ensembleConfig, timing, settings, window, features, counterMax, reconfiguration, newEnsembleId, isStandalone);
     }
 
     public ZabConfig withWindow(WindowLimits limits) {
         return new ZabConfig(
-                self, ensembleConfig, timing, election, limits, features, counterMax, reconfiguration, newEnsembleId);
+                self, ensembleConfig, timing, election, limits, features, counterMax, reconfiguration, newEnsembleId, isStandalone);
     }
 
     public ZabConfig withFeatures(int bits) {
         return new ZabConfig(
-                self, ensembleConfig, timing, election, window, bits, counterMax, reconfiguration, newEnsembleId);
+                self, ensembleConfig, timing, election, window, bits, counterMax, reconfiguration, newEnsembleId, isStandalone);
     }
 
     public ZabConfig withCounterMax(long max) {
         return new ZabConfig(
-                self, ensembleConfig, timing, election, window, features, max, reconfiguration, newEnsembleId);
+                self, ensembleConfig, timing, election, window, features, max, reconfiguration, newEnsembleId, isStandalone);
     }
 
     /** Returns a copy with a configuration that may change. */
     public ZabConfig withReconfiguration(Reconfiguration changes) {
         return new ZabConfig(
-                self, ensembleConfig, timing, election, window, features, counterMax, changes, newEnsembleId);
+                self, ensembleConfig, timing, election, window, features, counterMax, changes, newEnsembleId, isStandalone);
     }
 
     /**
@@ -164,7 +184,7 @@ public record ZabConfig(
 
     /** Returns a copy with an identity for an ensemble that has none yet. The identity must be a random number. */
     public ZabConfig withNewEnsembleId(long id) {
-        return new ZabConfig(self, ensembleConfig, timing, election, window, features, counterMax, reconfiguration, id);
+        return new ZabConfig(self, ensembleConfig, timing, election, window, features, counterMax, reconfiguration, id, isStandalone);
     }
 
     /** Returns a copy with a limit for silence that is shorter than the limit for acknowledgements. */
@@ -178,7 +198,7 @@ public record ZabConfig(
                 features,
                 counterMax,
                 reconfiguration,
-                newEnsembleId);
+                newEnsembleId, isStandalone);
     }
 
     public long tickNanos() {

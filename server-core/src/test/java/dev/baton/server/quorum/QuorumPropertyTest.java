@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Compares every kind of quorum with a simple implementation of its definition, for all subsets of small random
- * memberships.
+ * configurations.
  */
 class QuorumPropertyTest {
     static java.util.stream.LongStream seeds() {

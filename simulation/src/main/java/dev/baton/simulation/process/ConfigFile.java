@@ -1,8 +1,8 @@
 package dev.baton.simulation.process;
 
 import dev.baton.server.ensemble.EnsembleConfig;
-import dev.baton.server.statemachine.EnsembleConfigChange;
 import dev.baton.server.statemachine.ServerConfig;
+import dev.baton.server.zab.EnsembleConfigChange;
 import dev.baton.server.zab.ZabConfig;
 import org.jspecify.annotations.Nullable;
 
