@@ -103,9 +103,18 @@ class ArchitectureTest {
     /** All other code passes the value on. */
     @Test
     void theConfigurationIsParsedOnlyWhereTextEnters() {
-        assertThat(PRODUCT.get(EnsembleConfig.class).getMethod("parse", String.class).getAccessesToSelf())
+        assertThat(PRODUCT.get(EnsembleConfig.class)
+                        .getMethod("parse", String.class)
+                        .getAccessesToSelf())
                 .extracting(access -> access.getOriginOwner().getSimpleName())
-                .containsOnly("ConfigFiles", "EnsembleFile", "Notification", "LogEntry", "ConfigZnode", "ReconfigParser", "Restore");
+                .containsOnly(
+                        "ConfigFiles",
+                        "EnsembleFile",
+                        "Notification",
+                        "LogEntry",
+                        "ConfigZnode",
+                        "ReconfigParser",
+                        "Restore");
     }
 
     /** Returns the top-level classes of the server that call a class, in alphabetical order. */

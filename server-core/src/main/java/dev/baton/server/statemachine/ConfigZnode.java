@@ -49,7 +49,8 @@ public final class ConfigZnode {
         }
         byte[] text = active.text().getBytes(StandardCharsets.UTF_8);
         byte[] there = node.data();
-        boolean known = there != null && (Arrays.equals(text, there) || isLogged(node) && hasSameEntries(there, active));
+        boolean known =
+                there != null && (Arrays.equals(text, there) || isLogged(node) && hasSameEntries(there, active));
         // Without reconfiguration, each member writes the list of its file, whatever its tree contained.
         boolean newer =
                 context.config.features().reconfig() && node.storedStat().mzxid() > active.version();

@@ -365,7 +365,8 @@ public final class Server implements PeerListener {
     }
 
     private void acknowledged(long member, long zxid) {
-        if (context.mode == Mode.LEADER && QuorumVerifier.of(zab.ensembleConfig()).weight(member) > 0) {
+        if (context.mode == Mode.LEADER
+                && QuorumVerifier.of(zab.ensembleConfig()).weight(member) > 0) {
             context.memberCounters.acknowledged(member, zxid, context.nowNanos);
         }
     }

@@ -361,8 +361,7 @@ public final class ServerView {
                 zab.syncedFollowerCount(),
                 zab.observerCount(),
                 zab.committedZxid(),
-                context.mode != Mode.LEADER
-                        || zab.isQuorumSynced(QuorumVerifier.of(zab.ensembleConfig())),
+                context.mode != Mode.LEADER || zab.isQuorumSynced(QuorumVerifier.of(zab.ensembleConfig())),
                 zab.neededVoters());
     }
 

@@ -130,33 +130,87 @@ public record ZabConfig(
     /** Returns a copy with another configuration in force. */
     public ZabConfig withEnsembleConfig(EnsembleConfig known) {
         return new ZabConfig(
-                self, known, timing, election, window, features, counterMax, reconfiguration, newEnsembleId, isStandalone);
+                self,
+                known,
+                timing,
+                election,
+                window,
+                features,
+                counterMax,
+                reconfiguration,
+                newEnsembleId,
+                isStandalone);
     }
 
     public ZabConfig withElection(ElectionSettings settings) {
         return new ZabConfig(
-                self, ensembleConfig, timing, settings, window, features, counterMax, reconfiguration, newEnsembleId, isStandalone);
+                self,
+                ensembleConfig,
+                timing,
+                settings,
+                window,
+                features,
+                counterMax,
+                reconfiguration,
+                newEnsembleId,
+                isStandalone);
     }
 
     public ZabConfig withWindow(WindowLimits limits) {
         return new ZabConfig(
-                self, ensembleConfig, timing, election, limits, features, counterMax, reconfiguration, newEnsembleId, isStandalone);
+                self,
+                ensembleConfig,
+                timing,
+                election,
+                limits,
+                features,
+                counterMax,
+                reconfiguration,
+                newEnsembleId,
+                isStandalone);
     }
 
     public ZabConfig withFeatures(int bits) {
         return new ZabConfig(
-                self, ensembleConfig, timing, election, window, bits, counterMax, reconfiguration, newEnsembleId, isStandalone);
+                self,
+                ensembleConfig,
+                timing,
+                election,
+                window,
+                bits,
+                counterMax,
+                reconfiguration,
+                newEnsembleId,
+                isStandalone);
     }
 
     public ZabConfig withCounterMax(long max) {
         return new ZabConfig(
-                self, ensembleConfig, timing, election, window, features, max, reconfiguration, newEnsembleId, isStandalone);
+                self,
+                ensembleConfig,
+                timing,
+                election,
+                window,
+                features,
+                max,
+                reconfiguration,
+                newEnsembleId,
+                isStandalone);
     }
 
     /** Returns a copy with a configuration that may change. */
     public ZabConfig withReconfiguration(Reconfiguration changes) {
         return new ZabConfig(
-                self, ensembleConfig, timing, election, window, features, counterMax, changes, newEnsembleId, isStandalone);
+                self,
+                ensembleConfig,
+                timing,
+                election,
+                window,
+                features,
+                counterMax,
+                changes,
+                newEnsembleId,
+                isStandalone);
     }
 
     /**
@@ -184,7 +238,17 @@ public record ZabConfig(
 
     /** Returns a copy with an identity for an ensemble that has none yet. The identity must be a random number. */
     public ZabConfig withNewEnsembleId(long id) {
-        return new ZabConfig(self, ensembleConfig, timing, election, window, features, counterMax, reconfiguration, id, isStandalone);
+        return new ZabConfig(
+                self,
+                ensembleConfig,
+                timing,
+                election,
+                window,
+                features,
+                counterMax,
+                reconfiguration,
+                id,
+                isStandalone);
     }
 
     /** Returns a copy with a limit for silence that is shorter than the limit for acknowledgements. */
@@ -198,7 +262,8 @@ public record ZabConfig(
                 features,
                 counterMax,
                 reconfiguration,
-                newEnsembleId, isStandalone);
+                newEnsembleId,
+                isStandalone);
     }
 
     public long tickNanos() {

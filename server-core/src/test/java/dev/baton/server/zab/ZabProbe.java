@@ -292,9 +292,7 @@ final class ZabProbe {
         @Override
         void add(EnsembleConfigChange change) {
             outputs.add("configure " + TestConfigs.describe(change.active())
-                    + (change.pending() == null
-                            ? ""
-                            : " pending " + TestConfigs.describe(change.pending())));
+                    + (change.pending() == null ? "" : " pending " + TestConfigs.describe(change.pending())));
         }
 
         @Override
