@@ -55,6 +55,12 @@ public final class CompareCommand implements Callable<Integer> {
     List<String> servers = List.of();
 
     @Option(
+            names = "--earlier",
+            paramLabel = "JAR",
+            description = "Compare with the server in the benchmarks.jar of an earlier build, instead of --servers.")
+    String earlier = "";
+
+    @Option(
             names = "--seconds",
             defaultValue = "3",
             description = "Length of a measured window (default: ${DEFAULT-VALUE}).")
@@ -133,9 +139,12 @@ public final class CompareCommand implements Callable<Integer> {
         var lives = new ArrayList<LifeWorkload>();
         var accidents = new ArrayList<OutageWorkload>();
         choose(loads, lives, accidents);
-        List<ServerKind> kinds = servers.stream().map(this::kind).toList();
+        if (!earlier.isEmpty() && lives.contains(LifeWorkload.EMPTY_START)) {
+            throw new ParameterException(spec.commandLine(), "--earlier: empty-start needs the scripts of that build");
+        }
+        List<ServerKind> kinds = earlier.isEmpty() ? servers.stream().map(this::kind).toList() : List.of(ServerKind.BATON, ServerKind.EARLIER);
         Path directory = home == null ? Files.createTempDirectory("baton-bench-") : home;
-        var options = ServerOptions.under(directory)
+        var options = ServerOptions.under(directory).withEarlier(earlier)
                 .withJvmOptions(List.of(jvm.strip().split("\\s+")));
         try {
             Comparison comparison = new Comparison(kinds, options, plan(), terminal::println);
@@ -207,7 +216,7 @@ public final class CompareCommand implements Callable<Integer> {
     }
 
     private ServerKind kind(String name) {
-        for (ServerKind kind : ServerKind.values()) {
+        for (ServerKind kind : List.of(ServerKind.BATON, ServerKind.APACHE)) {
             if (kind.label().equalsIgnoreCase(name)) {
                 return kind;
             }

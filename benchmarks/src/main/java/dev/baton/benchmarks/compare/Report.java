@@ -1,5 +1,6 @@
 package dev.baton.benchmarks.compare;
 
+import dev.baton.benchmarks.server.ServerKind;
 import dev.baton.benchmarks.compare.Results.Row;
 import dev.baton.benchmarks.compare.Results.Summary;
 import java.util.List;
@@ -14,7 +15,8 @@ final class Report {
 
     static String table(List<Row> rows) {
         var out = new StringBuilder();
-        out.append("| workload | metric | Baton median (min-max) | Apache median (min-max) | ratio | gate | aim | |\n");
+        String peer = (rows.isEmpty() ? ServerKind.APACHE : rows.get(0).peerKind()).label();
+        out.append(format("| workload | metric | Baton median (min-max) | %s median (min-max) | ratio | gate | aim | |", peer)).append('\n');
         out.append("|---|---|---:|---:|---:|---:|---:|---|\n");
         for (Row row : rows) {
             out.append("| ").append(row.workload());
@@ -23,7 +25,7 @@ final class Report {
                     .append(", ")
                     .append(row.metric().unit());
             out.append(" | ").append(summary(row.baton()));
-            out.append(" | ").append(summary(row.apache()));
+            out.append(" | ").append(summary(row.peer()));
             out.append(" | ").append(row.ratio() == null ? "" : format("%.2f", row.ratio()));
             out.append(" | ").append(bound(row, false));
             out.append(" | ").append(bound(row, true));
@@ -79,7 +81,7 @@ final class Report {
                     row.workload(), row.metric().name()));
             out.append(format("\"unit\": \"%s\", ", row.metric().unit()));
             out.append("\"baton\": ").append(json(row.baton()));
-            out.append(", \"apache\": ").append(json(row.apache()));
+            out.append(format(", \"%s\": ", row.peerKind().label().toLowerCase(Locale.ROOT))).append(json(row.peer()));
             out.append(", \"ratio\": ").append(row.ratio() == null ? "null" : format("%.4f", row.ratio()));
             if (row.goal() != null) {
                 out.append(format(

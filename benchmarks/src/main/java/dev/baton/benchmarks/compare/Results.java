@@ -26,7 +26,8 @@ public final class Results {
             String workload,
             Metric metric,
             @Nullable Summary baton,
-            @Nullable Summary apache,
+            ServerKind peerKind,
+            @Nullable Summary peer,
             @Nullable Double ratio,
             Goals.@Nullable Goal goal) {}
 
@@ -49,10 +50,11 @@ public final class Results {
 
     private static Row row(String workload, Metric metric, Map<ServerKind, List<Double>> byKind) {
         Summary baton = summary(byKind.get(ServerKind.BATON));
-        Summary apache = summary(byKind.get(ServerKind.APACHE));
+        ServerKind kind = byKind.containsKey(ServerKind.EARLIER) ? ServerKind.EARLIER : ServerKind.APACHE;
+        Summary peer = summary(byKind.get(kind));
         Double ratio =
-                baton == null || apache == null || apache.median() == 0 ? null : baton.median() / apache.median();
-        return new Row(workload, metric, baton, apache, ratio, Goals.of(workload, metric));
+                baton == null || peer == null || peer.median() == 0 ? null : baton.median() / peer.median();
+        return new Row(workload, metric, baton, kind, peer, ratio, kind == ServerKind.APACHE ? Goals.of(workload, metric) : null);
     }
 
     private static @Nullable Summary summary(@Nullable List<Double> rounds) {

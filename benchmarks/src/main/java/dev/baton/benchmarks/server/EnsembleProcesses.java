@@ -55,7 +55,7 @@ public final class EnsembleProcesses implements Deployment {
 
     private List<String> configuration(int id, List<MemberPorts> ports) throws IOException {
         var lines = new ArrayList<>(List.of("tickTime=500", "initLimit=20", "syncLimit=4"));
-        if (kind == ServerKind.BATON) {
+        if (kind != ServerKind.APACHE) {
             lines.add("sessionSecret=of the benchmarks");
             lines.add("silenceLimit=2");
         }
@@ -67,11 +67,11 @@ public final class EnsembleProcesses implements Deployment {
                 quorum = links.quorumPort(id, other);
                 // Apache's servers ask for a connection in the other direction, past the proxies. This request must not
                 // arrive.
-                boolean arrives = id > other || kind == ServerKind.BATON;
+                boolean arrives = id > other || kind != ServerKind.APACHE;
                 election = arrives ? links.electionPort(id, other) : Ports.free();
             }
             // A member of Baton tells the others the host in its own entry, which would be a way around the proxies.
-            boolean hidden = links != null && id == other && kind == ServerKind.BATON;
+            boolean hidden = links != null && id == other && kind != ServerKind.APACHE;
             lines.add("server." + other + "=" + (hidden ? "0.0.0.0:" : "127.0.0.1:") + quorum + ":" + election);
         }
         return lines;

@@ -6,6 +6,8 @@ import java.util.List;
 /** The servers that are compared. */
 public enum ServerKind {
     BATON("Baton", "dev.baton.server.main.BatonServerMain", "dev.baton.server.main.BatonServerMain"),
+    /** Baton's server from an earlier build. */
+    EARLIER("Earlier", "dev.baton.server.main.BatonServerMain", "dev.baton.server.main.BatonServerMain"),
     APACHE(
             "Apache",
             "org.apache.zookeeper.server.ZooKeeperServerMain",

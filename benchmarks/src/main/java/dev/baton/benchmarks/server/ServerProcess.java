@@ -101,7 +101,8 @@ public final class ServerProcess implements Deployment {
         if (!options.likeScripts() || kind == ServerKind.APACHE) {
             command.add("-Dlogback.configurationFile=" + directory.resolve("logback.xml"));
         }
-        command.addAll(List.of("-cp", options.classPath(), kind.mainClass(member)));
+        String classPath = kind == ServerKind.EARLIER ? options.earlierClassPath() : options.classPath();
+        command.addAll(List.of("-cp", classPath, kind.mainClass(member)));
         command.add(directory.resolve("zoo.cfg").toString());
         startNanos = System.nanoTime();
         return new ProcessBuilder(command)

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * good.
  */
 class ComparisonTest {
-    private static final List<ServerKind> KINDS = List.of(ServerKind.values());
+    private static final List<ServerKind> KINDS = List.of(ServerKind.BATON, ServerKind.APACHE);
     private static final Plan SMALL =
             new Plan(4, 4, 1, 10, 5_000, Duration.ofMillis(50), Duration.ofMillis(150), 1, Duration.ZERO, 1, 1);
     private static final Plan SMALL_ENSEMBLE =
@@ -44,7 +44,7 @@ class ComparisonTest {
             for (Metric metric : List.of(Metric.THROUGHPUT, Metric.P50, Metric.P99)) {
                 Results.Row row = row(results, workload.label(), metric);
                 assertThat(row.baton()).as("Baton %s %s", workload, metric).satisfies(ComparisonTest::isPositive);
-                assertThat(row.apache()).as("Apache %s %s", workload, metric).satisfies(ComparisonTest::isPositive);
+                assertThat(row.peer()).as("Apache %s %s", workload, metric).satisfies(ComparisonTest::isPositive);
                 assertThat(row.ratio()).as("%s %s", workload, metric).isPositive();
             }
             assertThat(told).anyMatch(line -> line.startsWith(workload.label()));
@@ -61,7 +61,7 @@ class ComparisonTest {
         for (Metric metric : List.of(Metric.HEAP, Metric.RESTART_CLEAN, Metric.RESTART_KILLED)) {
             Results.Row row = row(results, "million-znodes", metric);
             assertThat(row.baton()).as("Baton %s", metric).satisfies(ComparisonTest::isPositive);
-            assertThat(row.apache()).as("Apache %s", metric).satisfies(ComparisonTest::isPositive);
+            assertThat(row.peer()).as("Apache %s", metric).satisfies(ComparisonTest::isPositive);
         }
     }
 
@@ -86,14 +86,14 @@ class ComparisonTest {
                 .runOutages(List.of(OutageWorkload.LEADER_KILL));
 
         Results.Row row = row(results, "leader-kill x3", Metric.WRITE_GAP);
-        assertThat(row.apache()).satisfies(ComparisonTest::isPositive);
+        assertThat(row.peer()).satisfies(ComparisonTest::isPositive);
         assertThat(row.goal()).isNotNull();
         assertThat(home).isEmptyDirectory();
     }
 
     @Test
     void aServerThatDoesNotStartIsReportedWithItsLog() {
-        var broken = new ServerOptions(home, List.of("-Xmx64m"), "/no/such/classes", false, false);
+        var broken = new ServerOptions(home, List.of("-Xmx64m"), "/no/such/classes", "", false, false);
 
         assertThatThrownBy(() ->
                         new Comparison(KINDS, broken, SMALL, line -> {}).run(List.of(LoadWorkload.PING), List.of()))

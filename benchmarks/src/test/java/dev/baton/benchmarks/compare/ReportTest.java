@@ -14,7 +14,7 @@ class ReportTest {
                 .get(0);
 
         assertThat(row.baton()).isEqualTo(new Results.Summary(600, 500, 700, 3));
-        assertThat(row.apache()).isEqualTo(new Results.Summary(100, 90, 110, 3));
+        assertThat(row.peer()).isEqualTo(new Results.Summary(100, 90, 110, 3));
         assertThat(row.ratio()).isEqualTo(6.0);
         assertThat(Report.verdict(row)).isEqualTo("gate");
     }
@@ -77,6 +77,14 @@ class ReportTest {
                         + "\"baton\": {\"median\": 600.000, \"min\": 600.000, \"max\": 600.000, \"rounds\": 1}, "
                         + "\"apache\": {\"median\": 100.000, \"min\": 100.000, \"max\": 100.000, \"rounds\": 1}, "
                         + "\"ratio\": 6.0000, \"gate\": 5.00, \"aim\": 8.00, \"verdict\": \"gate\"}\n]\n");
+    }
+
+    @Test
+    void aComparisonWithAnEarlierBuildHasNoGates() {
+        Results results = new Results();
+        results.add("getData-1k", ServerKind.BATON, Map.of(Metric.CPU, 3.0));
+        results.add("getData-1k", ServerKind.EARLIER, Map.of(Metric.CPU, 4.0));
+        assertThat(Report.table(results.rows())).contains("Earlier median", "| 0.75 |  |  |  |");
     }
 
     private static Results reads(double[] baton, double[] apache) {
