@@ -169,8 +169,8 @@ final class ServerLog implements ServerEvents {
     @Override
     public void memberLost(long member, String address, String reason, @Nullable Quorum quorum) {
         LOG.warn(
-                "{} lost member={} address={} reason={}{}",
-                quorum == null ? "leader" : "member",
+                "{}={} address={} reason={}{}",
+                quorum == null ? "connection to leader lost leader" : "member lost member",
                 member,
                 address,
                 word(reason),
@@ -185,8 +185,8 @@ final class ServerLog implements ServerEvents {
             @Nullable Synchronisation synchronisation,
             @Nullable Quorum quorum) {
         LOG.info(
-                "{} returned member={} address={} lost={}{}{}",
-                quorum == null ? "leader" : "member",
+                "{}={} address={} lost={}{}{}",
+                quorum == null ? "leader answers again leader" : "member returned member",
                 member,
                 address,
                 seconds(lostMillis),

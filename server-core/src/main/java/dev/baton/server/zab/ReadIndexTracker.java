@@ -74,9 +74,10 @@ final class ReadIndexTracker {
      */
     void completeConfirmed() {
         for (PingRounds.Confirmed<PendingSync> confirmed : rounds.takeConfirmed()) {
-            LearnerProgress learner = confirmed.question().learner();
+            PendingSync sync = confirmed.request();
+            LearnerProgress learner = sync.learner();
             if (learner == null) {
-                context.answerSync(confirmed.question().request(), confirmed.zxid());
+                context.answerSync(sync.request(), confirmed.zxid());
             } else {
                 learner.syncsOwed.add(confirmed.zxid());
             }

@@ -18,15 +18,15 @@ import java.util.function.Supplier;
  * <p>Only one round runs at a time. Requests that arrive during a round share the next one. They are confirmed in the
  * order of their arrival.
  *
- * @param <Q> the request, which this class never reads
+ * @param <R> the request, which this class never reads
  */
-public final class PingRounds<Q> {
+public final class PingRounds<R> {
     /**
      * A request that a quorum has confirmed.
      *
      * @param zxid the server that replies must first have applied everything up to here
      */
-    public record Confirmed<Q>(Q question, long zxid) {}
+    public record Confirmed<R>(R request, long zxid) {}
 
     private static final class Pings {
         private long sent;
@@ -37,8 +37,8 @@ public final class PingRounds<Q> {
     private final Supplier<QuorumVerifier> quorum;
     private final long self;
     private final SortedMap<Long, Pings> learners = new TreeMap<>();
-    private final ArrayDeque<Confirmed<Q>> waiting = new ArrayDeque<>();
-    private final ArrayDeque<Confirmed<Q>> running = new ArrayDeque<>();
+    private final ArrayDeque<Confirmed<R>> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Confirmed<R>> running = new ArrayDeque<>();
 
     /** @param quorum returns the present quorum */
     public PingRounds(Supplier<QuorumVerifier> quorum, long self) {
@@ -96,8 +96,8 @@ public final class PingRounds<Q> {
     }
 
     /** Adds a request. A round that begins after this call will confirm it. */
-    public void ask(Q question, long zxid) {
-        waiting.add(new Confirmed<>(question, zxid));
+    public void ask(R request, long zxid) {
+        waiting.add(new Confirmed<>(request, zxid));
     }
 
     /** Returns whether a round should begin now. The leader then pings every learner, and calls {@link #begin()}. */
@@ -117,11 +117,11 @@ public final class PingRounds<Q> {
     /**
      * Returns the requests of the current round if a quorum has confirmed it, else none. Each request is returned once.
      */
-    public List<Confirmed<Q>> takeConfirmed() {
+    public List<Confirmed<R>> takeConfirmed() {
         if (running.isEmpty() || !quorum.get().isQuorum(this::confirms)) {
             return List.of();
         }
-        List<Confirmed<Q>> confirmed = new ArrayList<>(running);
+        List<Confirmed<R>> confirmed = new ArrayList<>(running);
         running.clear();
         return confirmed;
     }

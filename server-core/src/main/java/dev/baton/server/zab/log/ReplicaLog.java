@@ -183,7 +183,7 @@ public final class ReplicaLog {
     public void truncate(long zxid, long token) {
         InvariantViolationException.unless(
                 zxid >= committed,
-                () -> "cutting at " + Zxid.format(zxid) + " would lose what is committed up to "
+                () -> "a truncation at " + Zxid.format(zxid) + " would lose what is committed up to "
                         + Zxid.format(committed));
         history.truncate(zxid);
         window.truncate(zxid);

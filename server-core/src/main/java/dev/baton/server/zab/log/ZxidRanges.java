@@ -111,7 +111,7 @@ public final class ZxidRanges {
      */
     public void truncate(long zxid) {
         InvariantViolationException.unless(
-                contains(zxid), () -> "cannot cut at " + Zxid.format(zxid) + ", which is not in " + this);
+                contains(zxid), () -> "cannot truncate at " + Zxid.format(zxid) + ", which is not in " + this);
         while (!ranges.isEmpty() && ranges.get(ranges.size() - 1).first > zxid) {
             ranges.remove(ranges.size() - 1);
         }
