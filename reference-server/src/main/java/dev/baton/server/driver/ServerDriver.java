@@ -143,7 +143,7 @@ public final class ServerDriver {
     /** Begins to receive completions and to observe the deadlines of the state machine. */
     public void start() {
         completions.attach(this);
-        wake();
+        openTurn();
     }
 
     /**

@@ -111,7 +111,7 @@ final class MemberMonitor {
     /** Records the role of this member from now on. */
     void roleChanged(RoleChange next) {
         boolean leaderLeft =
-                isLearning() && next.role() == PeerState.LOOKING && next.reason() != TransitionReason.RECONFIGURED;
+                isLearning() && next.role() == PeerState.LOOKING && next.reason() != TransitionReason.RECONFIGURED && next.reason() != TransitionReason.STORAGE_FAILED;
         if (leaderLeft && !peer(role.leader()).lost) {
             lose(role.leader(), textOf(next.reason()));
         }
@@ -196,8 +196,8 @@ final class MemberMonitor {
 
     /** Returns the time of the next {@link #check}. */
     long nextDeadlineNanos() {
-        if (isLeading()) {
-            // The leader checks with each of its pings.
+        if (isLeading() || zab.isStandalone()) {
+            // A leader checks with each of its pings. A standalone server lacks no leader while it restores a snapshot.
             return NEVER;
         }
         if (isLearning()) {

@@ -34,7 +34,7 @@ import dev.baton.wire.session.ConnectRequest;
  *   <li>It carries out the outbox.
  * </ol>
  *
- * <p>The {@link ZabMachine} never calls the server. Each event ends with {@link #advance()}, which takes the results of
+ * <p>The {@link ZabMachine} never calls the server. An event that reaches the core or a client ends with {@link #takeResults()}, which takes the results of
  * the core. So no event runs inside another one.
  *
  * <p>The server refuses a bad message or request before it changes any state. So an exception from one of these methods
@@ -63,7 +63,7 @@ public final class Server implements PeerListener {
     private Membership shown;
 
     /** The token of the storage operation that has built the present tree, or 0. */
-    private long treeToken;
+    private long builtTreeToken;
 
     /** The time at which this member begins to serve reads if there is still no leader. */
     private long readOnlyAtNanos = NEVER;
@@ -121,7 +121,7 @@ public final class Server implements PeerListener {
             service.configZnode.use(shown, false);
         }
         zab.start();
-        advance();
+        takeResults();
     }
 
     /** Returns the time at which the server needs {@link #deadline}, or {@link Long#MAX_VALUE}. Each event can change it. */
@@ -139,10 +139,10 @@ public final class Server implements PeerListener {
     public void deadline() {
         boolean moved = zab.isLeaderMoving();
         zab.deadline();
-        advance();
+        takeResults();
         if (moved) {
             // A leader that has given up the move accepts writes again.
-            resume();
+            takeResultsAndResume();
         }
         if (context.nowNanos >= context.movingUntilNanos) {
             giveUpMove();
@@ -152,7 +152,7 @@ public final class Server implements PeerListener {
         }
         monitor.check();
         service.deadline();
-        advance();
+        takeResults();
     }
 
     /**
@@ -173,7 +173,7 @@ public final class Server implements PeerListener {
         TreeSender.End end = treeSender.slice();
         if (end != null) {
             zab.transferEnded(end.learner(), end.zxid(), end.complete());
-            advance();
+            takeResults();
         }
         return more || treeSender.isReady();
     }
@@ -189,7 +189,7 @@ public final class Server implements PeerListener {
     public void connect(ClientChannel channel, ConnectRequest request) {
         if (channel.connection != null) {
             service.connect(channel.connection, request);
-            advance();
+            takeResults();
         }
     }
 
@@ -197,7 +197,7 @@ public final class Server implements PeerListener {
     public void request(ClientChannel channel, int xid, OpRequest request) {
         if (channel.connection != null) {
             service.requests.request(channel.connection, xid, request);
-            advance();
+            takeResults();
         }
     }
 
@@ -211,7 +211,7 @@ public final class Server implements PeerListener {
     public void malformed(ClientChannel channel, int xid, int type) {
         if (channel.connection != null) {
             service.requests.malformed(channel.connection, xid, type);
-            advance();
+            takeResults();
         }
     }
 
@@ -222,7 +222,7 @@ public final class Server implements PeerListener {
     public void checked(ClientChannel channel, int xid, CheckedProof proof) {
         if (channel.connection != null) {
             service.requests.checked(channel.connection, xid, proof);
-            advance();
+            takeResults();
         }
     }
 
@@ -230,7 +230,7 @@ public final class Server implements PeerListener {
     public void drained(ClientChannel channel) {
         if (channel.connection != null) {
             service.requests.drained(channel.connection);
-            advance();
+            takeResults();
         }
     }
 
@@ -238,7 +238,7 @@ public final class Server implements PeerListener {
     public void closed(ClientChannel channel) {
         if (channel.connection != null) {
             context.connections.lost(channel.connection);
-            advance();
+            takeResults();
         }
     }
 
@@ -247,21 +247,21 @@ public final class Server implements PeerListener {
     /** Continues after every storage operation up to the one with this token has become durable. */
     public void persisted(long token) {
         Verify.that(
-                !awaitsTree() || token < zab.treeToken(), "a new tree comes before its token", token, zab.treeToken());
+                !awaitsTree() || token < zab.orderedTreeToken(), "a new tree comes before its token", token, zab.orderedTreeToken());
         zab.persisted(token);
-        advance();
+        takeResults();
         acknowledged(zab.self(), zab.persistedZxid());
-        resume();
+        takeResultsAndResume();
     }
 
     /** Takes the tree that the operation with this token has built. The driver calls this before {@link #persisted}. */
     public void treeRebuilt(long token, DataTree tree) {
-        Verify.that(token > treeToken && token <= zab.treeToken(), "the core has ordered a tree", token, treeToken);
-        treeToken = token;
+        Verify.that(token > builtTreeToken && token <= zab.orderedTreeToken(), "the core has ordered a tree", token, builtTreeToken);
+        builtTreeToken = token;
         context.tree.become(tree);
         service.configZnode.refresh();
         verifyTree();
-        advance();
+        takeResults();
     }
 
     /** Records that the storage has published or abandoned the snapshot that began at {@code zxid}. */
@@ -281,7 +281,7 @@ public final class Server implements PeerListener {
             context.connections.end(connection, false, CloseReason.HALTED);
         }
         zab.storageFailed();
-        advance();
+        takeResults();
         context.out.halt("storage failed: " + reason);
     }
 
@@ -293,7 +293,7 @@ public final class Server implements PeerListener {
             monitor.connected(peer, true);
         }
         zab.peerUp(peer, type);
-        resume();
+        takeResultsAndResume();
     }
 
     @Override
@@ -305,7 +305,7 @@ public final class Server implements PeerListener {
             monitor.connectionEnded(peer);
         }
         zab.peerDown(peer, type);
-        resume();
+        takeResultsAndResume();
     }
 
     @Override
@@ -324,7 +324,7 @@ public final class Server implements PeerListener {
         String defect = entries.defectOf(message);
         if (defect != null) {
             zab.refuse(peer, defect);
-            resume();
+            takeResultsAndResume();
             return;
         }
         context.memberCounters.received(message, context.wallMillis);
@@ -336,20 +336,20 @@ public final class Server implements PeerListener {
         if (zab.received(peer, message) && context.isServing()) {
             service.received(peer, message);
         }
-        resume();
+        takeResultsAndResume();
     }
 
     @Override
     public void congested(long peer, boolean congested) {
         treeSender.congestion(peer, congested);
         zab.congested(peer, congested);
-        resume();
+        takeResultsAndResume();
     }
 
     @Override
     public void logStreamed(long peer, long zxid, boolean ok) {
         zab.transferEnded(peer, zxid, ok);
-        resume();
+        takeResultsAndResume();
     }
 
     @Override
@@ -360,7 +360,7 @@ public final class Server implements PeerListener {
     @Override
     public void snapshotReceived(long peer, long zxid) {
         zab.snapshotReceived(peer, zxid);
-        advance();
+        takeResults();
     }
 
     private void acknowledged(long member, long zxid) {
@@ -380,7 +380,7 @@ public final class Server implements PeerListener {
     /** Ends a session as if it had expired. Ignores an unknown session. */
     public void expire(long sessionId) {
         service.expirer.expire(sessionId);
-        advance();
+        takeResults();
     }
 
     /** Begins a snapshot as soon as no other one is running, also if nothing has changed since the last one. */
@@ -395,7 +395,7 @@ public final class Server implements PeerListener {
      */
     public void moveLeader(long to) {
         zab.moveLeader(to);
-        advance();
+        takeResults();
     }
 
     /**
@@ -406,16 +406,16 @@ public final class Server implements PeerListener {
      */
     public void restore(long zxid) {
         zab.restore(zxid);
-        advance();
+        takeResults();
     }
 
     // ---- results of the core ----
 
-    /** Takes the results of the core, and then continues with the writes that waited for room. */
-    private void resume() {
-        advance();
+    /** Ends an event that can commit entries or end a move of the leader. Writes that waited for room then continue. */
+    private void takeResultsAndResume() {
+        takeResults();
         service.resumeBlocked();
-        advance();
+        takeResults();
     }
 
     /**
@@ -423,7 +423,7 @@ public final class Server implements PeerListener {
      * Entries come before the role. So clients get the replies to committed writes before their connections end.
      * Service begins with every committed transaction in the tree.
      */
-    private void advance() {
+    private void takeResults() {
         while (zab.takeProgress()) {
             for (Long learner = zab.pollSnapshotRequest(); learner != null; learner = zab.pollSnapshotRequest()) {
                 treeSender.want(learner);
@@ -454,7 +454,7 @@ public final class Server implements PeerListener {
 
     /** Returns whether the storage is building a tree that will replace the present one. */
     private boolean awaitsTree() {
-        return treeToken != zab.treeToken();
+        return builtTreeToken != zab.orderedTreeToken();
     }
 
     /** Passes a newly activated configuration to its znode. Without reconfiguration, the znode shows the member's file. */
@@ -498,7 +498,8 @@ public final class Server implements PeerListener {
         context.movingUntilNanos = NEVER;
         service.begin();
         // A standalone server is ready in its first turn. The driver reports that when the ports are open.
-        if (!zab.isStandalone() || treeToken != 0) {
+        boolean restored = builtTreeToken != 0;
+        if (!zab.isStandalone() || restored) {
             reportService();
         }
     }

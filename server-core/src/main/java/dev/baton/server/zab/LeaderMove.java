@@ -164,7 +164,9 @@ final class LeaderMove {
     /** Handles the end of the connection to a learner. Returns whether this member must leave the phase now. */
     boolean onGone(long peer, long nowNanos) {
         leaving.remove(peer);
-        if (stage == Stage.NAMED && peer == next) {
+        if (stage == Stage.WAITING && peer == next) {
+            abandon("Member " + next + " has closed its connection.");
+        } else if (stage == Stage.NAMED && peer == next) {
             stage = Stage.TAKEN;
             until = nowNanos + LEAVE_NANOS_MAX;
             context.ready.reportLeaderMove(next, null);

@@ -262,7 +262,10 @@ final class ZabContext {
         return storage.isDurable(token);
     }
 
-    /** Treats the storage from now on as one that never completes its last operation. */
+    /**
+     * Treats the storage from now on as one that never completes its last operation. {@link LookingState} does not vote
+     * while the storage has work.
+     */
     void failStorage() {
         storage.next(nowNanos);
     }

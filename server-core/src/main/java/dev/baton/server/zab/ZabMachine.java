@@ -316,7 +316,7 @@ public final class ZabMachine {
                 : null;
     }
 
-    /** Takes the next change of role or phase. The syncs that still wait get no reply. */
+    /** Takes the next change of role or phase. The syncs that still wait get no reply, so the server must drop them too. */
     public @Nullable RoleChange pollRoleChange() {
         RoleChange change = context.roleChanges.poll();
         if (change != null) {
@@ -348,7 +348,7 @@ public final class ZabMachine {
     }
 
     /** Returns the token of the last storage operation that builds a new tree, or 0 if there was none. */
-    public long treeToken() {
+    public long orderedTreeToken() {
         return context.treeToken;
     }
 

@@ -121,6 +121,8 @@ class SnapshotTest {
         long restored = 1_000;
         server.step(s -> s.restore(restored));
         server.step(s -> s.snapshotDone(0, true));
+        server.run(120_000);
+        assertThat(server.events.startingWith("noLeader")).isEmpty();
         server.step(s -> s.treeRebuilt(server.tokenOf(restored), treeAt(restored)));
         server.step(s -> s.persisted(server.tokenOf(restored)));
         assertThat(begun(server)).isEqualTo(restored);

@@ -119,4 +119,12 @@ class LeaderMoveTest {
         assertThat(other.take())
                 .containsExactly("disconnect 3 LEADER_MOVED", "FOLLOWING DISCOVERY LEADER_MOVED", "connect 1");
     }
+
+    @Test
+    void theLeaderAcceptsWritesAgainAsSoonAsItsSuccessorDisconnects() {
+        ZabProbe probe = moving(leader().propose(1), 1).forget();
+        probe.linkDown(1);
+        assertThat(probe.take()).containsExactly("not moved to 1: Member 1 has closed its connection.");
+        assertThat(probe.zab.isServingLeader()).isTrue();
+    }
 }
