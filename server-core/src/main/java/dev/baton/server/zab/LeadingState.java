@@ -461,9 +461,9 @@ final class LeadingState implements RoleState {
 
     /** Appends the next transaction to the log, and sends it to the learners. */
     void propose(long nowNanos, LogEntry entry) {
-        InvariantViolationException.unless(
-                takesProposals() && entry.zxid() == context.nextZxid(),
-                () -> "proposal " + entry + " out of order in epoch " + epoch());
+        if (entry.zxid() != context.nextZxid()) {
+            throw new InvariantViolationException("proposal " + entry + " out of order in epoch " + epoch());
+        }
         context.append(entry);
         exhausted = Zxid.counter(entry.zxid()) >= context.config.counterMax();
         if (context.log.isBacklogFull() && !context.config.isStandalone()) {
