@@ -23,6 +23,17 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-dependencies</artifactId>
+        <version>${spring-boot.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
+  <dependencies>
     <!-- Only for the order of the build: the image of the tests contains the command line. -->
     <dependency>
       <groupId>dev.baton</groupId>
@@ -37,17 +48,6 @@
         </exclusion>
       </exclusions>
     </dependency>
-      <dependency>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-dependencies</artifactId>
-        <version>${spring-boot.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
-
-  <dependencies>
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-spring-boot-starter</artifactId>
