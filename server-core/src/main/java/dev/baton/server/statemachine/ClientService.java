@@ -110,7 +110,7 @@ final class ClientService {
     private void logConfiguration() {
         if (!context.zab.isStandalone()
                 && !proposer.isFull()
-                && configZnode.isMissingInHistory(context.zab.membership())) {
+                && configZnode.isMissingInHistory(context.zab.ensembleConfig())) {
             proposer.propose(preparer.logConfiguration(proposer.nextOfServer(0)));
         }
     }
