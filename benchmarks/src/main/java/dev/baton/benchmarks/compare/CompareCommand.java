@@ -142,9 +142,12 @@ public final class CompareCommand implements Callable<Integer> {
         if (!earlier.isEmpty() && lives.contains(LifeWorkload.EMPTY_START)) {
             throw new ParameterException(spec.commandLine(), "--earlier: empty-start needs the scripts of that build");
         }
-        List<ServerKind> kinds = earlier.isEmpty() ? servers.stream().map(this::kind).toList() : List.of(ServerKind.BATON, ServerKind.EARLIER);
+        List<ServerKind> kinds = earlier.isEmpty()
+                ? servers.stream().map(this::kind).toList()
+                : List.of(ServerKind.BATON, ServerKind.EARLIER);
         Path directory = home == null ? Files.createTempDirectory("baton-bench-") : home;
-        var options = ServerOptions.under(directory).withEarlier(earlier)
+        var options = ServerOptions.under(directory)
+                .withEarlier(earlier)
                 .withJvmOptions(List.of(jvm.strip().split("\\s+")));
         try {
             Comparison comparison = new Comparison(kinds, options, plan(), terminal::println);

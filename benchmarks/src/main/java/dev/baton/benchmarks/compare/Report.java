@@ -1,8 +1,8 @@
 package dev.baton.benchmarks.compare;
 
-import dev.baton.benchmarks.server.ServerKind;
 import dev.baton.benchmarks.compare.Results.Row;
 import dev.baton.benchmarks.compare.Results.Summary;
+import dev.baton.benchmarks.server.ServerKind;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,10 @@ final class Report {
     static String table(List<Row> rows) {
         var out = new StringBuilder();
         String peer = (rows.isEmpty() ? ServerKind.APACHE : rows.get(0).peerKind()).label();
-        out.append(format("| workload | metric | Baton median (min-max) | %s median (min-max) | ratio | gate | aim | |", peer)).append('\n');
+        out.append(format(
+                        "| workload | metric | Baton median (min-max) | %s median (min-max) | ratio | gate | aim | |",
+                        peer))
+                .append('\n');
         out.append("|---|---|---:|---:|---:|---:|---:|---|\n");
         for (Row row : rows) {
             out.append("| ").append(row.workload());
@@ -81,7 +84,8 @@ final class Report {
                     row.workload(), row.metric().name()));
             out.append(format("\"unit\": \"%s\", ", row.metric().unit()));
             out.append("\"baton\": ").append(json(row.baton()));
-            out.append(format(", \"%s\": ", row.peerKind().label().toLowerCase(Locale.ROOT))).append(json(row.peer()));
+            out.append(format(", \"%s\": ", row.peerKind().label().toLowerCase(Locale.ROOT)))
+                    .append(json(row.peer()));
             out.append(", \"ratio\": ").append(row.ratio() == null ? "null" : format("%.4f", row.ratio()));
             if (row.goal() != null) {
                 out.append(format(

@@ -52,9 +52,15 @@ public final class Results {
         Summary baton = summary(byKind.get(ServerKind.BATON));
         ServerKind kind = byKind.containsKey(ServerKind.EARLIER) ? ServerKind.EARLIER : ServerKind.APACHE;
         Summary peer = summary(byKind.get(kind));
-        Double ratio =
-                baton == null || peer == null || peer.median() == 0 ? null : baton.median() / peer.median();
-        return new Row(workload, metric, baton, kind, peer, ratio, kind == ServerKind.APACHE ? Goals.of(workload, metric) : null);
+        Double ratio = baton == null || peer == null || peer.median() == 0 ? null : baton.median() / peer.median();
+        return new Row(
+                workload,
+                metric,
+                baton,
+                kind,
+                peer,
+                ratio,
+                kind == ServerKind.APACHE ? Goals.of(workload, metric) : null);
     }
 
     private static @Nullable Summary summary(@Nullable List<Double> rounds) {

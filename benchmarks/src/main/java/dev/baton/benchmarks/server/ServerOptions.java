@@ -14,7 +14,12 @@ import java.util.List;
  * @param likeScripts whether Java gets the options of the scripts with which operators start these servers
  */
 public record ServerOptions(
-        Path home, List<String> jvmOptions, String classPath, String earlierClassPath, boolean adminServer, boolean likeScripts) {
+        Path home,
+        List<String> jvmOptions,
+        String classPath,
+        String earlierClassPath,
+        boolean adminServer,
+        boolean likeScripts) {
     public ServerOptions {
         jvmOptions = List.copyOf(jvmOptions);
     }

@@ -108,8 +108,10 @@ final class MemberMonitor {
 
     /** Records the role of this member from now on. */
     void roleChanged(RoleChange next) {
-        boolean leaderLeft =
-                isLearning() && next.role() == PeerState.LOOKING && next.reason() != TransitionReason.RECONFIGURED && next.reason() != TransitionReason.STORAGE_FAILED;
+        boolean leaderLeft = isLearning()
+                && next.role() == PeerState.LOOKING
+                && next.reason() != TransitionReason.RECONFIGURED
+                && next.reason() != TransitionReason.STORAGE_FAILED;
         if (leaderLeft && !peer(role.leader()).lost) {
             lose(role.leader(), textOf(next.reason()));
         }

@@ -248,7 +248,10 @@ public final class Server implements PeerListener {
     /** Continues after every storage operation up to the one with this token has become durable. */
     public void persisted(long token) {
         Verify.that(
-                !awaitsTree() || token < zab.orderedTreeToken(), "a new tree comes before its token", token, zab.orderedTreeToken());
+                !awaitsTree() || token < zab.orderedTreeToken(),
+                "a new tree comes before its token",
+                token,
+                zab.orderedTreeToken());
         zab.persisted(token);
         takeResults();
         acknowledged(zab.self(), zab.persistedZxid());
@@ -257,7 +260,11 @@ public final class Server implements PeerListener {
 
     /** Takes the tree that the operation with this token has built. The driver calls this before {@link #persisted}. */
     public void treeRebuilt(long token, DataTree tree) {
-        Verify.that(token > builtTreeToken && token <= zab.orderedTreeToken(), "the core has ordered a tree", token, builtTreeToken);
+        Verify.that(
+                token > builtTreeToken && token <= zab.orderedTreeToken(),
+                "the core has ordered a tree",
+                token,
+                builtTreeToken);
         builtTreeToken = token;
         context.tree.become(tree);
         service.configZnode.refresh();
