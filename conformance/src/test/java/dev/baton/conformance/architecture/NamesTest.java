@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,11 +23,10 @@ class NamesTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path CORE = ROOT.resolve("server-core/src/main/java/dev/baton/server");
     private static final Path OVERVIEW = ROOT.resolve("ARCHITECTURE.md");
-    private static final int OVERVIEW_LINES_MAX = 150;
-    private static final int STEPS = 8;
+    private static final int OVERVIEW_LINES_MAX = 165;
 
-    /** The maximum number of classes on the page that explains a write. A longer list would be hard to understand. */
-    private static final int CLASSES_OF_A_WRITE_MAX = 25;
+    /** The maximum number of classes in the steps of one walk. A longer list would be hard to understand. */
+    private static final int CLASSES_OF_A_WALK_MAX = 25;
 
     /** Finds {@code Mutex} and {@code Mutex.lock}, but no constants such as {@code READ_ONLY}. */
     private static final Pattern NAMED_CLASS = Pattern.compile("`([A-Z]\\w*[a-z]\\w*)(?:\\.(\\w+))?`");
@@ -83,14 +83,10 @@ class NamesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"## A write through a follower", "## A lock"})
-    void theOverviewExplainsInEightSteps(String heading) throws IOException {
-        String section = section(heading);
-        assertThat(matches(STEP, section)).hasSize(STEPS);
-        assertThat(matches(NAMED_CLASS, section).stream()
-                        .map(name -> name.group(1))
-                        .distinct())
-                .hasSizeBetween(STEPS, CLASSES_OF_A_WRITE_MAX);
+    @CsvSource({"'## A write through a follower', 8", "'## An election', 6", "'## A lock', 8"})
+    void theOverviewExplainsInFewSteps(String heading, int steps) throws IOException {
+        assertThat(matches(STEP, section(heading))).hasSize(steps);
+        assertThat(classesIn(heading)).hasSizeBetween(steps, CLASSES_OF_A_WALK_MAX);
     }
 
     @ParameterizedTest
@@ -129,6 +125,14 @@ class NamesTest {
             found.add(next);
             from = next.end();
         }
+    }
+
+    /** Returns the classes that a section of the overview names. */
+    static List<String> classesIn(String heading) throws IOException {
+        return matches(NAMED_CLASS, section(heading)).stream()
+                .map(name -> name.group(1))
+                .distinct()
+                .toList();
     }
 
     /** Returns the text of the overview from a heading to the next one. */
