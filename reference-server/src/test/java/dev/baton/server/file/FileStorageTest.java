@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
-import dev.baton.server.storage.StorageOp;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeListener;
 import dev.baton.server.tree.TreeSnapshotter;
 import dev.baton.server.txn.TxnEntry;
+import dev.baton.server.zab.StorageOp;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
@@ -58,12 +58,11 @@ class FileStorageTest {
     private List<byte[]> entriesOf(byte[] log) throws IOException {
         Path copy = Files.write(dir.resolve("copy"), log);
         List<byte[]> entries = new ArrayList<>();
-        try (LogReader in = LogReader.open(copy)) {
-            assertThat(in.readHeader()).isTrue();
+        try (LogFiles in = new LogFiles(List.of(new DataDir.Numbered(copy, 1)), 0)) {
             for (byte[] entry = in.next(); entry != null; entry = in.next()) {
                 entries.add(entry);
             }
-            assertThat(in.end().state()).isEqualTo(LogTail.State.CLEAN);
+            assertThat(in.torn()).isNull();
         }
         assertThat(entries).hasSize(22);
         return entries;
