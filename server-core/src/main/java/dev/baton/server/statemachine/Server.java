@@ -1,7 +1,8 @@
 package dev.baton.server.statemachine;
 
 import dev.baton.server.auth.CheckedProof;
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.statemachine.ServerView.Mode;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.DataTree;
@@ -60,7 +61,7 @@ public final class Server implements PeerListener {
     private boolean halted;
 
     /** The configuration that the znode {@code /zookeeper/config} shows, or will show after its transaction. */
-    private Membership shown;
+    private EnsembleConfig shown;
 
     /** The token of the storage operation that has built the present tree, or 0. */
     private long treeToken;
@@ -78,7 +79,7 @@ public final class Server implements PeerListener {
                 new TreeSender(context.out, context.tree, config.snapshots().oldStateBytesMax());
         entries = new EntryValidator(config.features().reconfig());
         view = new ServerView(context, service, monitor);
-        shown = context.zabConfig.membership();
+        shown = context.zabConfig.ensembleConfig();
     }
 
     /** Returns the work that the driver must carry out after each turn. Each call returns the same object. */
@@ -364,7 +365,8 @@ public final class Server implements PeerListener {
     }
 
     private void acknowledged(long member, long zxid) {
-        if (context.mode == Mode.LEADER && zab.membership().quorum().weight(member) > 0) {
+        if (context.mode == Mode.LEADER
+                && QuorumVerifier.of(zab.ensembleConfig()).weight(member) > 0) {
             context.memberCounters.acknowledged(member, zxid, context.nowNanos);
         }
     }
@@ -459,7 +461,7 @@ public final class Server implements PeerListener {
 
     /** Passes a newly activated configuration to its znode. Without reconfiguration, the znode shows the member's file. */
     private void showConfiguration() {
-        Membership active = zab.membership();
+        EnsembleConfig active = zab.ensembleConfig();
         if (context.config.features().reconfig() && !active.equals(shown)) {
             shown = active;
             long version = active.version();

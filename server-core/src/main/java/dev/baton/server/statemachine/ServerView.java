@@ -4,6 +4,8 @@ import dev.baton.data.AclId;
 import dev.baton.data.WatchEventType;
 import dev.baton.server.auth.Identities;
 import dev.baton.server.auth.IpAddress;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.watch.WatchManager;
 import dev.baton.server.zab.ZabMachine;
@@ -359,17 +361,13 @@ public final class ServerView {
                 zab.syncedFollowerCount(),
                 zab.observerCount(),
                 zab.committedZxid(),
-                context.mode != Mode.LEADER
-                        || zab.isQuorumSynced(zab.membership().quorum()),
+                context.mode != Mode.LEADER || zab.isQuorumSynced(QuorumVerifier.of(zab.ensembleConfig())),
                 zab.neededVoters());
     }
 
-    /**
-     * Returns the members of the ensemble in force, in the form of the znode {@code /zookeeper/config}. The text is empty
-     * for a standalone server.
-     */
-    public String configuration() {
-        return zab.isStandalone() ? "" : zab.membership().text();
+    /** Returns the configuration in force, or null for a standalone server. */
+    public @Nullable EnsembleConfig ensembleConfig() {
+        return zab.isStandalone() ? null : zab.ensembleConfig();
     }
 
     /**
