@@ -87,7 +87,7 @@ class MixedEnsembleIT {
     }
 
     /** Compares the text, the stat and the ACL of the configuration znode at each member, with Apache's client. */
-    private static void configurationReadsAlike(EnsembleUnderTest ensemble) {
+    static void configurationReadsAlike(EnsembleUnderTest ensemble) {
         Set<String> shown = new TreeSet<>();
         for (int id = 1; id <= ensemble.size(); id++) {
             try (ClientUnderTest client =
@@ -107,7 +107,7 @@ class MixedEnsembleIT {
      * Each client uses another member, which forwards the writes. After a sync each client sees the writes of the
      * others.
      */
-    private static void writeThroughEverybody(EnsembleUnderTest ensemble, String round) {
+    static void writeThroughEverybody(EnsembleUnderTest ensemble, String round) {
         List<ClientUnderTest> clients = new ArrayList<>();
         try {
             for (int id = 1; id <= ensemble.size(); id++) {
@@ -172,7 +172,7 @@ class MixedEnsembleIT {
      * The first member has some of the transactions that the leader remembers. Apache's leader sends a snapshot to a
      * member whose history ends earlier.
      */
-    private static void joinByDiff(EnsembleUnderTest ensemble) {
+    static void joinByDiff(EnsembleUnderTest ensemble) {
         write(ensemble, "/before-diff-", 3);
         EnsembleChecks.equalTrees(ensemble);
         ensemble.kill(1);
@@ -194,7 +194,7 @@ class MixedEnsembleIT {
     }
 
     /** The first member has lost its data and the others have restarted from snapshots, so only a snapshot can help. */
-    private static void joinBySnap(EnsembleUnderTest ensemble) {
+    static void joinBySnap(EnsembleUnderTest ensemble) {
         ensemble.kill(1);
         ensemble.wipe(1);
         write(ensemble, "/snap-", 600);
@@ -210,7 +210,7 @@ class MixedEnsembleIT {
     }
 
     /** The first member leads, logs a proposal that no other member receives, and stops. */
-    private static void joinByTrunc(EnsembleUnderTest ensemble) throws IOException {
+    static void joinByTrunc(EnsembleUnderTest ensemble) throws IOException {
         makeFirstLead(ensemble);
         ClientUnderTest client = ClientKind.BATON.connect(ensemble.member(1).connectString());
         ensemble.freeze(2);

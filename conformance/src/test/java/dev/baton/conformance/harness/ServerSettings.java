@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The immutable settings of a server.
@@ -17,13 +18,15 @@ import java.util.stream.Stream;
  * @param properties the system properties, as operators set them with -D
  * @param heapMegabytes the maximum heap of a separate process
  * @param ownProcess whether a server of Baton is a separate process, as Apache's servers always are
+ * @param jar the runnable jar of another build of Baton, or null for the server of this build
  */
 public record ServerSettings(
         Path dataDir,
         Map<String, String> config,
         Map<String, String> properties,
         int heapMegabytes,
-        boolean ownProcess) {
+        boolean ownProcess,
+        @Nullable Path jar) {
     /** The user and the password of the super user that {@link #forSuites()} configures. */
     public static final String SUPER = "super:secret";
 
@@ -67,19 +70,19 @@ public record ServerSettings(
         properties.put("zookeeper.DigestAuthenticationProvider.superDigest", SUPER_DIGEST);
         properties.put("znode.container.checkIntervalMs", String.valueOf(CONTAINER_CHECK_MILLIS));
         properties.put("zookeeper.preAllocSize", "1024");
-        return new ServerSettings(dataDir, config, properties, 256, false);
+        return new ServerSettings(dataDir, config, properties, 256, false, null);
     }
 
     public ServerSettings withConfig(String key, String value) {
         Map<String, String> changed = new LinkedHashMap<>(config);
         changed.put(key, value);
-        return new ServerSettings(dataDir, changed, properties, heapMegabytes, ownProcess);
+        return new ServerSettings(dataDir, changed, properties, heapMegabytes, ownProcess, jar);
     }
 
     public ServerSettings withoutConfig(String key) {
         Map<String, String> changed = new LinkedHashMap<>(config);
         changed.remove(key);
-        return new ServerSettings(dataDir, changed, properties, heapMegabytes, ownProcess);
+        return new ServerSettings(dataDir, changed, properties, heapMegabytes, ownProcess, jar);
     }
 
     /** Returns these settings with a system property. If Java reads it, the server needs a separate process. */
@@ -87,23 +90,28 @@ public record ServerSettings(
         Map<String, String> changed = new LinkedHashMap<>(properties);
         changed.put(key, value);
         boolean javas = Stream.of("java", "jdk.", "sun.").anyMatch(key::startsWith);
-        return new ServerSettings(dataDir, config, changed, heapMegabytes, ownProcess || javas);
+        return new ServerSettings(dataDir, config, changed, heapMegabytes, ownProcess || javas, jar);
     }
 
     public ServerSettings withDataDir(Path directory) {
-        return new ServerSettings(directory, config, properties, heapMegabytes, ownProcess);
+        return new ServerSettings(directory, config, properties, heapMegabytes, ownProcess, jar);
     }
 
     /** Returns these settings for a separate process with a limited heap. */
     public ServerSettings withHeapMegabytes(int megabytes) {
-        return new ServerSettings(dataDir, config, properties, megabytes, true);
+        return new ServerSettings(dataDir, config, properties, megabytes, true, jar);
     }
 
     /**
      * Returns these settings for a separate process. A test needs it to limit or to kill the process.
      */
     public ServerSettings inOwnProcess() {
-        return new ServerSettings(dataDir, config, properties, heapMegabytes, true);
+        return new ServerSettings(dataDir, config, properties, heapMegabytes, true, jar);
+    }
+
+    /** Returns these settings for a separate process of another build of Baton, or of this build for null. */
+    public ServerSettings withJar(@Nullable Path runnableJar) {
+        return new ServerSettings(dataDir, config, properties, heapMegabytes, true, runnableJar);
     }
 
     /** Returns the text of zoo.cfg. */

@@ -161,7 +161,8 @@ public final class ServerUnderTest implements AutoCloseable {
         if (logging != null) {
             args.add("-Dlogback.configurationFile=" + logging);
         }
-        args.addAll(kind.launch(config));
+        Path jar = settings.jar();
+        args.addAll(jar == null ? kind.launch(config) : List.of("-jar", jar.toString(), config.toString()));
         running = ServerProcess.start(launcher, args, home.resolve("server.log"));
         ServerLogs.register(this);
     }

@@ -26,7 +26,7 @@ import java.util.Random;
  * Sends writes of each type from several sessions, one of which stays open. Some of the writes fail. A seed determines
  * the sequence.
  */
-final class MixedWorkload {
+public final class MixedWorkload {
     private static final long HOUR_MILLIS = 3_600_000;
     private static final List<List<Acl>> ACLS = List.of(
             Acl.OPEN,
@@ -41,14 +41,14 @@ final class MixedWorkload {
     private final Random random;
     private final String base;
 
-    MixedWorkload(ServerUnderTest server, long seed) {
+    public MixedWorkload(ServerUnderTest server, long seed) {
         this.server = server;
         this.random = new Random(seed);
         this.base = "/w" + seed;
     }
 
     /** Sends the writes. The session of the returned connection is open and owns ephemeral znodes. */
-    RawConnection run(int operations) {
+    public RawConnection run(int operations) {
         RawConnection lasting = RawConnection.session(server);
         lasting.call(new Create.Request(base, null, Acl.OPEN, 0));
         quota(lasting);
