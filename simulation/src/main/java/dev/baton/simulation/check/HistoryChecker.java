@@ -274,12 +274,7 @@ public final class HistoryChecker {
         ViolationError.unless(header.zxid() == entry.zxid(), "I3", "%s says %x of itself", entry, header.zxid());
         boolean effective = header.type() != TxnType.ERROR && !(txn.txn() instanceof MultiTxn multi && multi.failed());
         if (effective && header.clientId() != 0 && header.type() != TxnType.CREATE_SESSION) {
-            ViolationError.unless(
-                    tree.sessions().contains(header.clientId()) || localSessions && !ended.contains(header.clientId()),
-                    "G8",
-                    "%s of session %x is decided, which has ended",
-                    header,
-                    header.clientId());
+            checkSession(header);
         }
         ApplyResult result = tree.apply(header, txn.txn(), paths);
         ViolationError.unless(
@@ -298,6 +293,20 @@ public final class HistoryChecker {
             sessions.closed(id, header.cxid() == 0, entry.zxid());
         } else if (header.type() == TxnType.MULTI) {
             context.reached(effective ? CoveragePoint.MULTI_APPLIED : CoveragePoint.MULTI_FAILED);
+        }
+    }
+
+    /** Checks G8: a write belongs to a session of the tree, or to a local session. No transaction has ended it. */
+    private void checkSession(TxnHeader header) {
+        long id = header.clientId();
+        if (!tree.sessions().contains(id)) {
+            ViolationError.unless(
+                    localSessions && !ended.contains(id),
+                    "G8",
+                    "%s of session %x is decided, which has ended",
+                    header,
+                    id);
+            context.reached(CoveragePoint.WRITE_OF_LOCAL_SESSION);
         }
     }
 

@@ -495,6 +495,11 @@ public final class SimServer implements SocketOwner, DiskOwner {
         }
 
         @Override
+        public void sessionUpgraded(long sessionId, int timeoutMillis) {
+            context.reached(CoveragePoint.SESSION_UPGRADED);
+        }
+
+        @Override
         public void sessionEnded(
                 long sessionId, boolean expired, int ephemeralCount, long zxid, @Nullable ClientChannel channel) {
             print("session 0x" + Long.toHexString(sessionId) + " ended expired=" + expired);

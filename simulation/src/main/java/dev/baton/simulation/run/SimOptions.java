@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -91,11 +92,36 @@ public record SimOptions(
     /** The members change in one of this many runs. */
     private static final int CHANGES_ONE_IN = 6;
 
+    /** In one of this many other runs, some members have none of Baton's additions to the protocol. */
+    private static final int PLAIN_MEMBERS_ONE_IN = 8;
+
+    /** Sessions begin as local sessions in one of this many runs. */
+    private static final int LOCAL_SESSIONS_ONE_IN = 6;
+
     /** Returns the options for this seed. */
     public static SimOptions draw(long seed) {
         SimOptions options = drawWithoutChanges(seed);
         SeededRandom random = new SeededRandom(SeededRandom.mix(seed + 2));
-        return random.oneIn(CHANGES_ONE_IN) ? options.withChanges(random) : options;
+        if (random.oneIn(CHANGES_ONE_IN)) {
+            options = options.withChanges(random);
+        } else if (random.oneIn(PLAIN_MEMBERS_ONE_IN)) {
+            options = options.withNodes(node -> random.oneIn(2) ? withPlainProtocol(node) : node);
+        }
+        return random.oneIn(LOCAL_SESSIONS_ONE_IN) ? options.withNodes(SimOptions::withLocalSessions) : options;
+    }
+
+    private static ServerConfig withPlainProtocol(ServerConfig node) {
+        ZabConfig zab = Objects.requireNonNull(node.ensemble());
+        return node.withEnsemble(zab.withFeatures(PeerFeatures.SNAPSHOT_ON_DEMAND));
+    }
+
+    /** Local sessions must be able to become sessions of the ensemble, because the programs create ephemeral znodes. */
+    private static ServerConfig withLocalSessions(ServerConfig node) {
+        return node.withSessions(node.sessions().withLocal(SessionPolicy.Local.UPGRADED));
+    }
+
+    private SimOptions withNodes(UnaryOperator<ServerConfig> change) {
+        return with(membership, nodes.stream().map(change).toList(), changes);
     }
 
     private static SimOptions drawWithoutChanges(long seed) {
@@ -135,6 +161,10 @@ public record SimOptions(
                         .withAuth(node.auth().withSkipAcl(byRequests))
                         .withEnsemble(withIdentity(Objects.requireNonNull(node.ensemble()))))
                 .toList();
+        return with(first, machines, plan);
+    }
+
+    private SimOptions with(Membership first, List<ServerConfig> machines, @Nullable MemberPlan plan) {
         return new SimOptions(
                 first,
                 machines,
@@ -268,6 +298,17 @@ public record SimOptions(
     long slowness(double decidedPerNano) {
         double wanted = decidedPerNano * EPOCH_SESSIONS * sessionMillis * SimContext.MILLI;
         return Math.max(1, (long) Math.ceil(wanted / counterMax()));
+    }
+
+    boolean hasLocalSessions() {
+        return nodes.get(0).sessions().local() != SessionPolicy.Local.NONE;
+    }
+
+    /** Returns whether all members have the features with which an ensemble survives a replaced disk. */
+    boolean survivesReplacedDisk() {
+        return nodes.stream()
+                .allMatch(node ->
+                        (Objects.requireNonNull(node.ensemble()).features() & FEWEST_FEATURES) == FEWEST_FEATURES);
     }
 
     /** Returns whether no epoch of this run can run out of zxids. */

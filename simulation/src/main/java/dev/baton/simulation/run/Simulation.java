@@ -110,6 +110,9 @@ public final class Simulation implements SimCluster {
         network = new Network(context, options.networkDelayMax());
         historyChecker = new HistoryChecker(
                 context, options.membership().quorum(), sid -> member(sid).disk());
+        if (options.hasLocalSessions()) {
+            historyChecker.allowLocalSessions();
+        }
         for (int i = 1; i <= options.members(); i++) {
             SimServer server = new SimServer(this, options.nodes().get(i - 1), i, options.diskLatencyMax());
             servers.add(server);
@@ -277,6 +280,8 @@ public final class Simulation implements SimCluster {
             // still has the data.
             injector.allowOnly(
                     fault -> fault.kind() != FaultKind.DISK_REPLACED && (!operator.isFragile() || isHarmless(fault)));
+        } else if (!options.survivesReplacedDisk()) {
+            injector.allowOnly(fault -> fault.kind() != FaultKind.DISK_REPLACED);
         }
         for (SimServer server : servers) {
             context.events().after(random.nanos(options.tickNanos()), server::start);
