@@ -30,6 +30,8 @@ import java.util.function.LongFunction;
  * Records the committed history while leaders commit it, and the data tree that results from it. No member may ever
  * report a different history, and no committed transaction may disappear. Each check costs only as much as has changed
  * since the last one.
+ *
+ * <p>Each write must belong to a session of the tree. {@link #allowLocalSessions} adds sessions that the tree never had.
  */
 public final class HistoryChecker {
     /** Receives the ends of sessions, in the order of the history. */
