@@ -2,7 +2,7 @@
 // The Prometheus library has no descriptors, and the module of the test kit is built later.
 @SuppressWarnings({"requires-automatic", "module"})
 module dev.baton.server {
-    requires dev.baton.server.core;
+    requires transitive dev.baton.server.core;
     requires dev.baton.wire;
     requires com.fasterxml.jackson.core;
     requires info.picocli;

@@ -3,8 +3,11 @@ package dev.baton.server;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.server.auth.AuthPolicy;
 import dev.baton.server.driver.AuditLog;
+import dev.baton.server.driver.Halt;
 import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.driver.StorageCompletions;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.FileStorage;
 import dev.baton.server.file.FileStorageOptions;
 import dev.baton.server.internal.FaultHooks;
@@ -19,9 +22,7 @@ import dev.baton.server.net.peer.PeerSecurity;
 import dev.baton.server.net.peer.PeerSettings;
 import dev.baton.server.net.peer.PeerTransport;
 import dev.baton.server.session.SessionPasswords;
-import dev.baton.server.statemachine.Halt;
-import dev.baton.server.statemachine.ServerInput;
-import dev.baton.server.statemachine.ServerStateMachine;
+import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.statemachine.ServerView.Mode;
 import dev.baton.server.storage.RecoveredState;
@@ -124,7 +125,7 @@ public final class BatonServer implements AutoCloseable {
             RecoveredState found = storage.recover();
             RecoveredState recovered = DirectoryOwner.check(
                     validated, storage.awaitsData(found) ? DirectoryOwner.awaitData(validated, found) : found);
-            if (validated.members().isEmpty()) {
+            if (validated.ensembleConfig().isEmpty()) {
                 storage.serveAlone(recovered);
             } else if (!recovered.ensemble().equals(found.ensemble())) {
                 storage.saveEnsemble(recovered.ensemble());
@@ -140,7 +141,7 @@ public final class BatonServer implements AutoCloseable {
                     recovered.tree().nodeCount(),
                     (System.nanoTime() - begun) / NANOS_PER_MILLI);
             audit(options, AuditLog::started);
-            if (checked.members().isEmpty()) {
+            if (checked.ensembleConfig().isEmpty()) {
                 await(eventLoop, () -> {
                     server.driver.report(events -> events.serving(Mode.STANDALONE, -1, recovered.lastZxid()));
                     return true;
@@ -170,7 +171,7 @@ public final class BatonServer implements AutoCloseable {
         ClientSecurity.Tls tls = security.tls();
         SessionPasswords passwords = OptionMapper.passwords(options);
         AuthPolicy auth = ClientAuth.policy(options, security.providers().keySet());
-        ServerStateMachine server = new ServerStateMachine(OptionMapper.node(options, passwords, auth), recovered);
+        Server server = new Server(OptionMapper.node(options, passwords, auth), recovered);
         AtomicReference<ClientAcceptor> served = new AtomicReference<>();
         ServerDriver driver = new ServerDriver(
                 eventLoop.executor(),
@@ -240,14 +241,14 @@ public final class BatonServer implements AutoCloseable {
             ServerDriver driver,
             ClientAcceptor clients)
             throws IOException {
-        Members members = options.members().orElse(null);
-        if (members == null) {
+        EnsembleConfig ensemble = options.ensembleConfig().orElse(null);
+        if (ensemble == null) {
             return null;
         }
-        DynamicConfigWriter configWriter = new DynamicConfigWriter(
-                OptionMapper.configFiles(options), options.serverId(), members.ensembleConfig());
-        AddressChangeHandler addressChangeHandler = new AddressChangeHandler(options, eventLoop, clients, members);
-        PeerSettings settings = OptionMapper.peers(options, members);
+        DynamicConfigWriter configWriter =
+                new DynamicConfigWriter(OptionMapper.configFiles(options), options.serverId(), ensemble);
+        AddressChangeHandler addressChangeHandler = new AddressChangeHandler(options, eventLoop, clients, ensemble);
+        PeerSettings settings = OptionMapper.peers(options, ensemble);
         PeerTransport peers = new PeerTransport(
                 eventLoop,
                 settings,
@@ -260,7 +261,7 @@ public final class BatonServer implements AutoCloseable {
         if (tls != null) {
             new CertificateMonitor(tls.material(), options.get(PeerOptions.KEY_STORE), eventLoop, driver).start();
         }
-        MemberConfig self = members.member(options.serverId());
+        EnsembleMember self = ensemble.member(options.serverId());
         OwnHostName.await(OptionMapper.peerEndpoint(options, self, self.quorumPort()));
         int attempts = options.get(OptionTable.ELECTION_PORT_BIND_RETRY);
         for (int attempt = 1; ; attempt++) {
@@ -393,7 +394,7 @@ public final class BatonServer implements AutoCloseable {
             boolean known = driver.view().sessions().stream()
                     .anyMatch(b -> b.sessionIds().contains(sessionId));
             if (known) {
-                driver.input(new ServerInput.ExpireSession(sessionId));
+                driver.input(machine -> machine.expire(sessionId));
             }
             return known;
         });

@@ -6,6 +6,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.baton.server.ensemble.EnsembleConfig;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
@@ -87,6 +88,44 @@ class ArchitectureTest {
                 .map(java.lang.reflect.Method::getName)
                 .toList();
         assertThat(rules().map(arguments -> (String) arguments.get()[0])).containsExactlyInAnyOrderElementsOf(declared);
+    }
+
+    /** Keeps one parser for each stored format. A further reader uses it, and names itself here. */
+    @Test
+    void theParsersOfLogAndSnapshotHaveTheseCallers() {
+        assertThat(usersOf("dev.baton.server.file.LogFiles"))
+                .containsExactly("FileStorage", "HistoryRewriter", "Recovery", "StoredHistory");
+        assertThat(usersOf("dev.baton.server.file.LogTail")).containsExactly("LogFiles");
+        assertThat(usersOf("dev.baton.server.tree.SnapshotParser"))
+                .containsExactly("QuorumConnection", "SnapshotReader");
+    }
+
+    /** All other code passes the value on. */
+    @Test
+    void theConfigurationIsParsedOnlyWhereTextEnters() {
+        assertThat(PRODUCT.get(EnsembleConfig.class)
+                        .getMethod("parse", String.class)
+                        .getAccessesToSelf())
+                .extracting(access -> access.getOriginOwner().getSimpleName())
+                .containsOnly(
+                        "ConfigFiles",
+                        "EnsembleFile",
+                        "Notification",
+                        "LogEntry",
+                        "ConfigZnode",
+                        "ReconfigParser",
+                        "Restore");
+    }
+
+    /** Returns the top-level classes of the server that call a class, in alphabetical order. */
+    private static List<String> usersOf(String name) {
+        return PRODUCT.get(name).getAccessesToSelf().stream()
+                .map(access -> access.getOriginOwner().getName().replaceFirst("\\$.*", ""))
+                .filter(user -> user.startsWith("dev.baton.server.") && !user.equals(name))
+                .map(user -> user.substring(user.lastIndexOf('.') + 1))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Checks that the rules find classes to check. */

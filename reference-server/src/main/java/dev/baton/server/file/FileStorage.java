@@ -8,8 +8,8 @@ import dev.baton.server.storage.StartTimes;
 import dev.baton.server.storage.Storage;
 import dev.baton.server.storage.StorageException;
 import dev.baton.server.storage.StorageListener;
-import dev.baton.server.storage.StorageOp;
 import dev.baton.server.tree.DataTree;
+import dev.baton.server.zab.StorageOp;
 import dev.baton.server.zab.identity.EnsembleRecord;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -208,7 +208,11 @@ public final class FileStorage implements Storage {
 
     @Override
     public LogCursor read(long afterZxid, long upToZxid) {
-        return FileLogCursor.open(dir, afterZxid, upToZxid);
+        try {
+            return LogFiles.cursor(dir, afterZxid, upToZxid);
+        } catch (IOException e) {
+            throw new StorageException("The log in " + dir.logs() + " cannot be read: " + e, e);
+        }
     }
 
     /** Returns the directory of the snapshots. */

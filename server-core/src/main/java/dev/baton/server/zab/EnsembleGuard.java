@@ -1,7 +1,6 @@
 package dev.baton.server.zab;
 
-import dev.baton.server.quorum.Membership;
-import dev.baton.server.zab.ZabOutput.Trace.Severity;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.zab.election.HistoryReport;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.ReportedHistories;
@@ -156,16 +155,15 @@ final class EnsembleGuard {
 
     /** Writes changes to the disk, before everything that this member gives to the storage thread later. */
     void save() {
-        Membership active = context.active();
-        Membership pending = context.pending();
+        EnsembleConfig active = context.active();
+        EnsembleConfig pending = context.pending();
         if (context.lists.areByFiles() || context.isReconfiguring()) {
-            ensemble = ensemble.withLists(
-                    active.version() == 0 ? "" : active.text(),
-                    pending == null || isInHistory(pending) ? "" : pending.text());
+            ensemble = ensemble.withConfigs(
+                    active.version() == 0 ? null : active, pending == null || isInHistory(pending) ? null : pending);
         }
         if (!ensemble.equals(stored)) {
             stored = ensemble;
-            context.emit(new ZabOutput.SaveEnsemble(ensemble));
+            context.ready.add(new StorageOp.SaveEnsemble(ensemble));
         }
     }
 
@@ -242,7 +240,7 @@ final class EnsembleGuard {
     }
 
     /** Returns whether a transaction has changed the members. Otherwise a leader has proposed the list with its epoch. */
-    private static boolean isInHistory(Membership list) {
+    private static boolean isInHistory(EnsembleConfig list) {
         return Zxid.counter(list.version()) != 0;
     }
 
@@ -252,7 +250,7 @@ final class EnsembleGuard {
         Long quiet = quietUntil.get(key);
         if (quiet == null || now >= quiet) {
             quietUntil.put(key, now + REPEAT_NANOS);
-            context.emit(new ZabOutput.Trace(severity, text));
+            context.ready.reportProblem(severity, text);
         }
     }
 

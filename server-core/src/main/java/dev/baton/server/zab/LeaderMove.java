@@ -1,5 +1,6 @@
 package dev.baton.server.zab;
 
+import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.log.Zxid;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -69,7 +70,8 @@ final class LeaderMove {
         if (context.pending() != null) {
             return "The list of members is changing.";
         }
-        if (!context.active().isVoter(member) || context.active().quorum().weight(member) == 0) {
+        if (!context.active().isVoter(member)
+                || QuorumVerifier.of(context.active()).weight(member) == 0) {
             return "Member " + member + " is no voter, so it cannot lead.";
         }
         LearnerProgress learner = learners.find(member);
@@ -121,7 +123,7 @@ final class LeaderMove {
     void begin(long member, long nowNanos) {
         String refusal = refusal(member, nowNanos);
         if (refusal != null) {
-            context.emit(new ZabOutput.LeaderMoveEnded(member, refusal));
+            context.ready.reportLeaderMove(member, refusal);
             return;
         }
         stage = Stage.WAITING;
@@ -155,7 +157,7 @@ final class LeaderMove {
     }
 
     private void abandon(String problem) {
-        context.emit(new ZabOutput.LeaderMoveEnded(next, problem));
+        context.ready.reportLeaderMove(next, problem);
         stage = Stage.NONE;
         next = ZabContext.NOBODY;
         until = Long.MAX_VALUE;
@@ -167,7 +169,7 @@ final class LeaderMove {
         if (stage == Stage.NAMED && peer == next) {
             stage = Stage.TAKEN;
             until = nowNanos + LEAVE_NANOS_MAX;
-            context.emit(new ZabOutput.LeaderMoveEnded(next, null));
+            context.ready.reportLeaderMove(next, null);
             learners.all().forEach(this::name);
         }
         return stage == Stage.TAKEN && leaving.isEmpty();
@@ -189,7 +191,7 @@ final class LeaderMove {
         }
         if (stage == Stage.NAMED) {
             // The member may lead at any time, so this one must not continue.
-            context.emit(new ZabOutput.LeaderMoveEnded(next, "Member " + next + " did not take over in time."));
+            context.ready.reportLeaderMove(next, "Member " + next + " did not take over in time.");
         }
         return true;
     }

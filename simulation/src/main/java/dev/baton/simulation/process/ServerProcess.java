@@ -12,10 +12,8 @@ import dev.baton.server.net.client.ClientSecurity;
 import dev.baton.server.net.peer.PeerSecurity;
 import dev.baton.server.net.peer.PeerSettings;
 import dev.baton.server.net.peer.PeerTransport;
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerConfig;
-import dev.baton.server.statemachine.ServerOutbox;
-import dev.baton.server.statemachine.ServerStateMachine;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
@@ -24,8 +22,6 @@ import dev.baton.simulation.socket.SimEventLoop;
 import dev.baton.simulation.socket.SimSockets;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +39,7 @@ final class ServerProcess {
     final SimEventLoop loop;
     final SimSockets sockets;
     final SimStorage storage;
-    final ServerStateMachine machine;
-    final ServerOutbox out = new ServerOutbox();
+    final Server machine;
     final ServerDriver driver;
     private final ClientAcceptor clients;
 
@@ -58,10 +53,10 @@ final class ServerProcess {
         ServerEventLoop eventLoop = sockets.eventLoop(server::onDefect);
         StorageCompletions completions = new StorageCompletions(loop, server::onDefect);
         storage = new SimStorage(server, completions);
-        machine = new ServerStateMachine(config, storage.recover());
+        machine = new Server(config, storage.recover());
         // At random, the disk takes no bytes of snapshots. Meanwhile, they must keep the old state of changed znodes.
         LongSupplier snapshotBytes = () -> random.oneIn(SNAPSHOT_SLICE_ONE_IN) ? 0 : Long.MAX_VALUE;
-        driver = new ServerDriver(loop, machine, storage, completions, snapshotBytes, server::onHalt, clock, out);
+        driver = new ServerDriver(loop, machine, storage, completions, snapshotBytes, server::onHalt, clock);
         clients = new ClientAcceptor(
                 eventLoop,
                 driver,
@@ -86,15 +81,11 @@ final class ServerProcess {
     }
 
     private static PeerSettings settings(ZabConfig config, boolean unlistedAllowed) {
-        Membership membership = config.membership();
-        SortedMap<Long, PeerSettings.Address> addresses = new TreeMap<>();
-        membership.quorum().voters().forEach(sid -> addresses.put(sid, address(sid, true)));
-        membership.observers().forEach(sid -> addresses.put(sid, address(sid, false)));
         long syncMillis =
                 config.timing().tickNanos() / SimContext.MILLI * config.timing().initLimitTicks();
         return new PeerSettings(
                 config.self(),
-                addresses,
+                PeerSettings.addresses(config.ensembleConfig()),
                 CONNECT_MILLIS,
                 (int) syncMillis,
                 HANDSHAKE_MILLIS,
@@ -103,10 +94,6 @@ final class ServerProcess {
                 unlistedAllowed,
                 false,
                 PeerSecurity.NONE);
-    }
-
-    private static PeerSettings.Address address(long sid, boolean voter) {
-        return new PeerSettings.Address(HOST + sid, Network.QUORUM_PORT, Network.ELECTION_PORT, voter);
     }
 
     /** Binds the ports and starts the server. The process can end before that is complete. */

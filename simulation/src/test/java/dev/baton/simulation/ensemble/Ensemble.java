@@ -2,11 +2,11 @@ package dev.baton.simulation.ensemble;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.statemachine.SessionPolicy;
 import dev.baton.server.zab.PeerMessage;
@@ -72,7 +72,7 @@ final class Ensemble implements SimCluster {
                 .toList();
         historyChecker = new HistoryChecker(
                 context,
-                EnsembleConfig.of(firstMembers, 0).membership().quorum(),
+                QuorumVerifier.of(EnsembleConfig.of(firstMembers)),
                 id -> member(id).disk());
         firstMembers.forEach(member -> add(firstMembers));
     }
@@ -85,7 +85,7 @@ final class Ensemble implements SimCluster {
     /** Adds the member with the next number. Its configuration lists these members. */
     private SimServer add(List<EnsembleMember> listed) {
         int id = servers.size() + 1;
-        ZabConfig zab = ZabConfig.of(id, EnsembleConfig.of(listed, 0).membership(), TICK, 10, 5)
+        ZabConfig zab = ZabConfig.of(id, EnsembleConfig.of(listed), TICK, 10, 5)
                 .withElection(new ElectionSettings(50 * MILLI, 50 * MILLI, SECOND, true));
         ServerConfig config = change.apply(ServerConfig.standalone(SessionPasswords.apacheCompatible())
                 .withSessions(new SessionPolicy(100, 200, 20_000))
@@ -316,12 +316,12 @@ final class Ensemble implements SimCluster {
 
     /** Lets an operator end a session at this member. */
     void expire(ScriptedClient client, SimServer at) {
-        at.step(new ServerInput.ExpireSession(client.id()));
+        at.step(s -> s.expire(client.id()));
     }
 
     /** Tells the leader whether the socket to a learner is full. While it is, the learner gets pings, but no proposals. */
     void congest(SimServer learner, boolean full) {
-        leader().step(new ServerInput.PeerCongestion(learner.address(), full));
+        leader().step(s -> s.congested(learner.address(), full));
     }
 
     /** Returns the events of a member that begin with this text, for example {@code sessionEnded[17, true}. */

@@ -5,15 +5,16 @@ import dev.baton.server.driver.PeerConnections;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.NameLookup;
 import dev.baton.server.net.ServerEventLoop;
-import dev.baton.server.statemachine.EnsembleConfigChange;
-import dev.baton.server.statemachine.PeerCommand;
-import dev.baton.server.statemachine.ServerInput;
+import dev.baton.server.statemachine.PeerListener;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.Storage;
+import dev.baton.server.zab.EnsembleConfigChange;
+import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.election.Notification;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.SortedMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -80,7 +81,7 @@ public final class PeerTransport implements PeerConnections {
             PeerSettings settings,
             Storage storage,
             LongSupplier intakeBytesPending,
-            Consumer<ServerInput> node,
+            Consumer<Consumer<PeerListener>> node,
             Consumer<EnsembleConfigChange> configWriter) {
         this(eventLoop, settings, storage, intakeBytesPending, node, configWriter, Blocking.threads(eventLoop));
     }
@@ -91,7 +92,7 @@ public final class PeerTransport implements PeerConnections {
             PeerSettings settings,
             Storage storage,
             LongSupplier intakeBytesPending,
-            Consumer<ServerInput> node,
+            Consumer<Consumer<PeerListener>> node,
             Consumer<EnsembleConfigChange> configWriter,
             Blocking blocking) {
         this.settings = settings;
@@ -178,15 +179,18 @@ public final class PeerTransport implements PeerConnections {
     @Override
     public void configure(EnsembleConfigChange change) {
         listsAreFiles = change.byFiles();
+        // If the two configurations have different addresses for a member, the active one counts.
+        SortedMap<Long, PeerSettings.Address> both = PeerSettings.addresses(change.pending());
+        both.putAll(PeerSettings.addresses(change.active()));
         if (listsAreFiles) {
             // The own file has the addresses of its members. While the files differ, further members can vote too.
-            PeerSettings known = settings.withFurtherMembers(PeerAddresses.addresses(change));
+            PeerSettings known = settings.withFurtherMembers(both);
             election.addMembers(known);
             quorum.configure(known);
             return;
         }
-        PeerSettings next = settings.withMembers(PeerAddresses.addresses(change));
-        election.configure(next, PeerAddresses.proposedAddresses(change));
+        PeerSettings next = settings.withMembers(both);
+        election.configure(next, PeerSettings.addresses(change.pending()));
         quorum.configure(next);
         configThread.execute(() -> configWriter.accept(change));
     }

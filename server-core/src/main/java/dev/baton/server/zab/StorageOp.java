@@ -1,0 +1,190 @@
+package dev.baton.server.zab;
+
+import dev.baton.server.zab.identity.EnsembleRecord;
+
+/**
+ * An operation of the log thread, which the event loop submits. Operations that change the result of a recovery have a
+ * token. The tokens of one server ascend. {@code StorageListener.persisted} reports the highest completed one.
+ */
+public sealed interface StorageOp {
+    /** One constant for each type of operation. */
+    enum Kind {
+        APPEND,
+        SET_EPOCHS,
+        SAVE_ENSEMBLE,
+        TRUNCATE,
+        INSTALL_SNAPSHOT,
+        ROLL,
+        PURGE,
+        SNAPSHOT_BEGIN,
+        SNAPSHOT_BYTES,
+        SNAPSHOT_COMMIT,
+        SNAPSHOT_ABORT
+    }
+
+    /** The {@link #token()} of an operation whose completion is not reported. */
+    long NO_TOKEN = 0;
+
+    /** Returns the type of this operation. */
+    Kind kind();
+
+    /** Returns the token that {@code StorageListener.persisted} will report, or {@link #NO_TOKEN}. */
+    default long token() {
+        return NO_TOKEN;
+    }
+
+    /**
+     * Makes an entry durable.
+     *
+     * @param entry the encoded {@code TxnEntry}, which must not change any more
+     */
+    record Append(long token, long zxid, byte[] entry) implements StorageOp {
+        @Override
+        public Kind kind() {
+            return Kind.APPEND;
+        }
+    }
+
+    /**
+     * Makes both epochs durable. All earlier operations must be durable first: a member that has the epoch must also
+     * have its history (ZOOKEEPER-4643, 4646, 4785).
+     *
+     * <p>So the storage first syncs the log, and then replaces the two files one after the other. For each, it writes
+     * and syncs a temporary file, renames it, and syncs the directory. It replaces {@code accepted} before
+     * {@code current}, because a crash must never leave {@code accepted < current}. It need not write a file whose
+     * value does not change.
+     *
+     * @protocol quorum-wire.md#1-persistent-epoch-state
+     */
+    record SetEpochs(long token, long accepted, long current) implements StorageOp {
+        @Override
+        public Kind kind() {
+            return Kind.SET_EPOCHS;
+        }
+    }
+
+    /**
+     * Stores the ensemble to which this directory belongs. The record is durable before all later operations. Earlier
+     * entries need not be durable first.
+     */
+    record SaveEnsemble(EnsembleRecord ensemble) implements StorageOp {
+        @Override
+        public Kind kind() {
+            return Kind.SAVE_ENSEMBLE;
+        }
+    }
+
+    /**
+     * Removes all entries after {@code zxid}. The storage truncates the file that contains {@code zxid}, and deletes
+     * all later log files and snapshots. It deletes the last file first, so that a crash leaves a log without a gap. If
+     * it cannot truncate, for example because the disk is full, the storage has failed (ZOOKEEPER-3701). The next entry
+     * directly follows {@code zxid}.
+     *
+     * @param zxid in the log, or the zxid of a snapshot after which the log begins
+     * @param rebuildTree whether the server's tree contains later transactions. The storage then loads the newest
+     *     snapshot that is not after {@code zxid}, and replays the log up to {@code zxid}. It passes the tree to
+     *     {@code StorageListener.treeRebuilt} before it reports the token. If it cannot, the storage has failed
+     */
+    record Truncate(long token, long zxid, boolean rebuildTree) implements StorageOp {
+        @Override
+        public Kind kind() {
+            return Kind.TRUNCATE;
+        }
+    }
+
+    /**
+     * Makes a received snapshot the state of this member. It is the last one with this zxid (see
+     * {@code Storage.receiveSnapshot}). The storage passes its tree to {@code StorageListener.treeRebuilt} before it
+     * reports the token.
+     *
+     * <p>After a crash, recovery finds either the old state or the new one, never a mixture (ZOOKEEPER-2872). It must
+     * not replay the old log onto the new snapshot, because the entries may contradict it. It must not combine an older
+     * snapshot with the new log either. So the order is:
+     *
+     * <ol>
+     *   <li>Delete the snapshots with a higher zxid, if there are any.
+     *   <li>Rename the file to its final name, and sync the directory. It is then the newest snapshot.
+     *   <li>Delete every log file, the last one first.
+     *   <li>Older snapshots may be deleted now.
+     * </ol>
+     *
+     * <p>After a crash, some implementations cannot tell an old log from one that continues after the snapshot. They
+     * need a durable marker before the first rename.
+     */
+    record InstallSnapshot(long token, long zxid) implements StorageOp {
+        @Override
+        public Kind kind() {
+            return Kind.INSTALL_SNAPSHOT;
+        }
+    }
+
+    /** Begins a new log file with the next entry, because a snapshot begins here. */
+    record Roll() implements StorageOp {
+        @Override
+        public Kind kind() {
+            return Kind.ROLL;
+        }
+    }
+
+    /**
+     * Deletes files that recovery no longer needs. {@code StorageListener.purged} follows if log files were deleted.
+     *
+     * @param snapshotsKept snapshots to keep, with the log after the oldest of them; at least 3
+     */
+    record Purge(int snapshotsKept) implements StorageOp {
+        /** With fewer snapshots, a server could not recover from a damaged one. */
+        public static final int SNAPSHOTS_KEPT_MIN = 3;
+
+        public Purge {
+            if (snapshotsKept < SNAPSHOTS_KEPT_MIN) {
+                throw new IllegalArgumentException("keep at least " + SNAPSHOTS_KEPT_MIN + " snapshots");
+            }
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.PURGE;
+        }
+    }
+
+    /**
+     * Begins a snapshot of this server's tree. {@link SnapshotBytes} and then {@link SnapshotCommit} or
+     * {@link SnapshotAbort} follow. {@code StorageListener.snapshotDone} reports the result once, and only then may the
+     * next snapshot begin. A failure changes nothing else, since the log still has all transactions.
+     */
+    record SnapshotBegin(long zxid) implements StorageOp {
+        @Override
+        public Kind kind() {
+            return Kind.SNAPSHOT_BEGIN;
+        }
+    }
+
+    /** Appends to the body of the snapshot. The bytes must not change any more. */
+    record SnapshotBytes(byte[] bytes) implements StorageOp {
+        @Override
+        public Kind kind() {
+            return Kind.SNAPSHOT_BYTES;
+        }
+    }
+
+    /**
+     * Makes the snapshot durable, and then visible. All earlier operations must be durable first: a snapshot that is
+     * newer than the log would leave a gap in the log after a crash.
+     *
+     * @param digest digest of the tree in the body
+     */
+    record SnapshotCommit(long digest) implements StorageOp {
+        @Override
+        public Kind kind() {
+            return Kind.SNAPSHOT_COMMIT;
+        }
+    }
+
+    /** Discards the snapshot. This operation also follows a {@link Truncate} or {@link InstallSnapshot} that outdates it. */
+    record SnapshotAbort() implements StorageOp {
+        @Override
+        public Kind kind() {
+            return Kind.SNAPSHOT_ABORT;
+        }
+    }
+}
