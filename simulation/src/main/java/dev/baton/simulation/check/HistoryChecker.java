@@ -30,6 +30,8 @@ import java.util.function.LongFunction;
  * Records the committed history while leaders commit it, and the data tree that results from it. No member may ever
  * report a different history, and no committed transaction may disappear. Each check costs only as much as has changed
  * since the last one.
+ *
+ * <p>Each write must belong to a session of the tree. {@link #allowLocalSessions} adds sessions that the tree never had.
  */
 public final class HistoryChecker {
     /** Receives the ends of sessions, in the order of the history. */
@@ -274,12 +276,7 @@ public final class HistoryChecker {
         ViolationError.unless(header.zxid() == entry.zxid(), "I3", "%s says %x of itself", entry, header.zxid());
         boolean effective = header.type() != TxnType.ERROR && !(txn.txn() instanceof MultiTxn multi && multi.failed());
         if (effective && header.clientId() != 0 && header.type() != TxnType.CREATE_SESSION) {
-            ViolationError.unless(
-                    tree.sessions().contains(header.clientId()) || localSessions && !ended.contains(header.clientId()),
-                    "G8",
-                    "%s of session %x is decided, which has ended",
-                    header,
-                    header.clientId());
+            checkSession(header);
         }
         ApplyResult result = tree.apply(header, txn.txn(), paths);
         ViolationError.unless(
@@ -298,6 +295,20 @@ public final class HistoryChecker {
             sessions.closed(id, header.cxid() == 0, entry.zxid());
         } else if (header.type() == TxnType.MULTI) {
             context.reached(effective ? CoveragePoint.MULTI_APPLIED : CoveragePoint.MULTI_FAILED);
+        }
+    }
+
+    /** Checks G8: a write belongs to a session of the tree, or to a local session. No transaction has ended it. */
+    private void checkSession(TxnHeader header) {
+        long id = header.clientId();
+        if (!tree.sessions().contains(id)) {
+            ViolationError.unless(
+                    localSessions && !ended.contains(id),
+                    "G8",
+                    "%s of session %x is decided, which has ended",
+                    header,
+                    id);
+            context.reached(CoveragePoint.WRITE_OF_LOCAL_SESSION);
         }
     }
 
