@@ -337,7 +337,7 @@ public final class BatonCommand implements AutoCloseable {
         Duration wait = timeout(CONNECT_TIMEOUT);
         ClientOptions options = ClientOptions.of(newServers)
                 .withOperationTimeout(wait)
-                .withFrameBytesMax(FRAME_BYTES_MAX)
+                .withMaxFrameBytes(FRAME_BYTES_MAX)
                 .withReadOnlyAllowed(Boolean.parseBoolean(find("read.only")));
         SSLContext context = tls();
         if (context != null) {

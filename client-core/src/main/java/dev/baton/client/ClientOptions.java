@@ -89,19 +89,19 @@ public final class ClientOptions {
         OptionChecks.between("backoff min", min, MILLI, DAY);
         OptionChecks.between("backoff max", max, min, DAY);
         return with(v -> {
-            v.backoffMin = min;
-            v.backoffMax = max;
+            v.minBackoff = min;
+            v.maxBackoff = max;
         });
     }
 
     /** Sets the maximum number of requests without a reply. Default is 8192. */
-    public ClientOptions withInFlightMax(int inFlightMax) {
-        OptionChecks.between("inFlightMax", inFlightMax, 1, 1 << 20);
-        return with(v -> v.inFlightMax = inFlightMax);
+    public ClientOptions withMaxInFlight(int maxInFlight) {
+        OptionChecks.between("maxInFlight", maxInFlight, 1, 1 << 20);
+        return with(v -> v.maxInFlight = maxInFlight);
     }
 
     /**
-     * Sets what a request does when the maximum of {@link #withInFlightMax} is reached. Default is
+     * Sets what a request does when the maximum of {@link #withMaxInFlight} is reached. Default is
      * {@link OverloadPolicy#FAIL}.
      */
     public ClientOptions withOverloadPolicy(OverloadPolicy policy) {
@@ -113,9 +113,9 @@ public final class ClientOptions {
      * Sets the maximum size of a request or reply, as {@code jute.maxbuffer} does in Apache ZooKeeper. Default is
      * 1,048,575 bytes.
      */
-    public ClientOptions withFrameBytesMax(int frameBytesMax) {
-        OptionChecks.between("frameBytesMax", frameBytesMax, 1_024, 1 << 30);
-        return with(v -> v.frameBytesMax = frameBytesMax);
+    public ClientOptions withMaxFrameBytes(int maxFrameBytes) {
+        OptionChecks.between("maxFrameBytes", maxFrameBytes, 1_024, 1 << 30);
+        return with(v -> v.maxFrameBytes = maxFrameBytes);
     }
 
     /**
@@ -211,18 +211,18 @@ public final class ClientOptions {
     }
 
     /** Returns the first pause after an attempt to connect to all servers. */
-    public Duration backoffMin() {
-        return values.backoffMin;
+    public Duration minBackoff() {
+        return values.minBackoff;
     }
 
     /** Returns the longest pause after an attempt to connect to all servers. */
-    public Duration backoffMax() {
-        return values.backoffMax;
+    public Duration maxBackoff() {
+        return values.maxBackoff;
     }
 
     /** Returns the maximum number of requests without a reply. */
-    public int inFlightMax() {
-        return values.inFlightMax;
+    public int maxInFlight() {
+        return values.maxInFlight;
     }
 
     /** Returns what a request does when too many are in flight. */
@@ -231,8 +231,8 @@ public final class ClientOptions {
     }
 
     /** Returns the maximum size of a request or reply in bytes. */
-    public int frameBytesMax() {
-        return values.frameBytesMax;
+    public int maxFrameBytes() {
+        return values.maxFrameBytes;
     }
 
     /** Returns whether the client may connect to a server without a quorum. */
@@ -308,8 +308,8 @@ public final class ClientOptions {
     @Override
     public String toString() {
         return "ClientOptions[" + values.connectText + ", sessionTimeout=" + values.sessionTimeout + ", connectTimeout="
-                + values.connectTimeout + ", operationTimeout=" + values.operationTimeout + ", inFlightMax="
-                + values.inFlightMax + ", auth=" + values.auth + "]";
+                + values.connectTimeout + ", operationTimeout=" + values.operationTimeout + ", maxInFlight="
+                + values.maxInFlight + ", auth=" + values.auth + "]";
     }
 
     /** The values. They do not change after an instance of the enclosing class has them. */
@@ -320,11 +320,11 @@ public final class ClientOptions {
         Duration connectTimeout = Duration.ofSeconds(5);
         Duration operationTimeout = Duration.ofSeconds(15);
         Duration closeTimeout = Duration.ofSeconds(2);
-        Duration backoffMin = Duration.ofMillis(50);
-        Duration backoffMax = Duration.ofSeconds(1);
-        int inFlightMax = 8_192;
+        Duration minBackoff = Duration.ofMillis(50);
+        Duration maxBackoff = Duration.ofSeconds(1);
+        int maxInFlight = 8_192;
         OverloadPolicy overloadPolicy = OverloadPolicy.FAIL;
-        int frameBytesMax = FrameLimits.DEFAULT_FRAME_BYTES_MAX;
+        int maxFrameBytes = FrameLimits.DEFAULT_FRAME_BYTES_MAX;
         boolean readOnlyAllowed;
         boolean shuffled = true;
         final List<AuthInfo> auth = new ArrayList<>();
@@ -359,11 +359,11 @@ public final class ClientOptions {
             connectTimeout = that.connectTimeout;
             operationTimeout = that.operationTimeout;
             closeTimeout = that.closeTimeout;
-            backoffMin = that.backoffMin;
-            backoffMax = that.backoffMax;
-            inFlightMax = that.inFlightMax;
+            minBackoff = that.minBackoff;
+            maxBackoff = that.maxBackoff;
+            maxInFlight = that.maxInFlight;
             overloadPolicy = that.overloadPolicy;
-            frameBytesMax = that.frameBytesMax;
+            maxFrameBytes = that.maxFrameBytes;
             readOnlyAllowed = that.readOnlyAllowed;
             shuffled = that.shuffled;
             auth.addAll(that.auth);

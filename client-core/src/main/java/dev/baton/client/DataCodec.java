@@ -20,6 +20,9 @@ public interface DataCodec<T> {
     DataCodec<String> UTF_8 =
             of(text -> text.getBytes(StandardCharsets.UTF_8), bytes -> new String(bytes, StandardCharsets.UTF_8));
 
+    /** Leaves bytes as they are. */
+    DataCodec<byte[]> BYTES = of(bytes -> bytes, bytes -> bytes);
+
     /** Returns the bytes of a value. */
     byte[] encode(T value);
 

@@ -33,10 +33,10 @@ final class DriverConfigFactory {
                 hosts,
                 (int) options.sessionTimeout().toMillis(),
                 options.connectTimeout().toNanos(),
-                options.backoffMin().toNanos(),
-                options.backoffMax().toNanos(),
+                options.minBackoff().toNanos(),
+                options.maxBackoff().toNanos(),
                 options.closeTimeout().toNanos(),
-                options.frameBytesMax(),
+                options.maxFrameBytes(),
                 options.readOnlyAllowed(),
                 new Chroot(options.chroot()),
                 auth,
@@ -45,7 +45,7 @@ final class DriverConfigFactory {
                 ThreadLocalRandom.current().nextLong());
         return new DriverConfig(
                 session,
-                options.inFlightMax(),
+                options.maxInFlight(),
                 options.overloadPolicy() == OverloadPolicy.AWAIT,
                 new LastAddresses(options.nameResolver()::addressesOf),
                 options.tls() == null ? null : options.tls().engines(),

@@ -98,7 +98,7 @@ class ApiTest {
                 .hasMessageContaining("allowed");
         assertThatThrownBy(() -> base.withSessionTimeout(Duration.ofSeconds(Long.MAX_VALUE)))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> base.withInFlightMax(0)).hasMessageContaining("inFlightMax is 0");
+        assertThatThrownBy(() -> base.withMaxInFlight(0)).hasMessageContaining("maxInFlight is 0");
         assertThatThrownBy(() -> base.withBackoff(Duration.ofSeconds(2), Duration.ofSeconds(1)))
                 .hasMessageContaining("backoff max");
         assertThatThrownBy(() -> CreateOptions.DEFAULT.withAcl(List.of())).hasMessageContaining("Acl.OPEN");
@@ -109,8 +109,8 @@ class ApiTest {
     @Test
     void whereNothingElseIsSaidPausesGrowFromFiftyMillisecondsToASecond() {
         ClientOptions options = ClientOptions.of("a:1");
-        assertThat(options.backoffMin()).isEqualTo(Duration.ofMillis(50));
-        assertThat(options.backoffMax()).isEqualTo(Duration.ofSeconds(1));
+        assertThat(options.minBackoff()).isEqualTo(Duration.ofMillis(50));
+        assertThat(options.maxBackoff()).isEqualTo(Duration.ofSeconds(1));
         assertThat(options.readOnlyAllowed()).isFalse();
     }
 

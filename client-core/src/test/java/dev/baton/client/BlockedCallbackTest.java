@@ -115,7 +115,7 @@ class BlockedCallbackTest {
     void theRequestsOfRecipesHaveTheirOwnLimit() {
         try (FakeServer server = new FakeServer(FakeServer.wellBehavedAfter(asked));
                 BatonClient client =
-                        BatonClient.connect(ClientOptions.of(server.address()).withInFlightMax(10))) {
+                        BatonClient.connect(ClientOptions.of(server.address()).withMaxInFlight(10))) {
             List<CompletableFuture<Void>> calls = new ArrayList<>();
             for (int i = 0; i < 10; i++) {
                 calls.add(client.existsAsync("/x").thenRun(this::block));

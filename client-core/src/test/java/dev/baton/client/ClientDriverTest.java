@@ -243,9 +243,9 @@ class ClientDriverTest {
         };
         try (FakeServer server = new FakeServer(slow);
                 BatonClient failing =
-                        BatonClient.connect(options(server.address()).withInFlightMax(10));
+                        BatonClient.connect(options(server.address()).withMaxInFlight(10));
                 BatonClient waiting = BatonClient.connect(
-                        options(server.address()).withInFlightMax(10).withOverloadPolicy(OverloadPolicy.AWAIT))) {
+                        options(server.address()).withMaxInFlight(10).withOverloadPolicy(OverloadPolicy.AWAIT))) {
             List<CompletableFuture<NodeData>> calls = new ArrayList<>();
             for (int i = 0; i < 10; i++) {
                 calls.add(failing.getDataAsync("/x"));

@@ -146,7 +146,7 @@ class OnEventLoopTest {
     void aFullWindowFailsAtOnceThere() {
         try (FakeServer server = new FakeServer(patient);
                 BatonClient client = BatonClient.connect(
-                        options(server).withInFlightMax(1).withOverloadPolicy(OverloadPolicy.AWAIT))) {
+                        options(server).withMaxInFlight(1).withOverloadPolicy(OverloadPolicy.AWAIT))) {
             CompletableFuture<Duration> spent = new CompletableFuture<>();
             CompletableFuture<CompletableFuture<NodeData>> second = ClientHooks.onEventLoop(client)
                     .getDataAsync("/x")
@@ -167,7 +167,7 @@ class OnEventLoopTest {
     void callsNeverWaitForRoom() {
         try (FakeServer server = new FakeServer(patient);
                 BatonClient client = BatonClient.connect(
-                        options(server).withInFlightMax(1).withOverloadPolicy(OverloadPolicy.AWAIT))) {
+                        options(server).withMaxInFlight(1).withOverloadPolicy(OverloadPolicy.AWAIT))) {
             CompletableFuture<NodeData> first = ClientHooks.onEventLoop(client).getDataAsync("/x");
             long start = System.nanoTime();
             CompletableFuture<NodeData> second = ClientHooks.onEventLoop(client).getDataAsync("/y");

@@ -3,16 +3,17 @@ package dev.baton.benchmarks.recipes;
 import dev.baton.benchmarks.clients.BatonBenchClient;
 import dev.baton.benchmarks.clients.BenchClient;
 import dev.baton.client.BatonClient;
+import dev.baton.client.DataCodec;
 import dev.baton.recipes.atomic.DistributedCounter;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
 import dev.baton.recipes.barrier.DoubleBarrierEntry;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
+import dev.baton.recipes.leader.EndReason;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.LeaderListener;
 import dev.baton.recipes.leader.LeaderOptions;
 import dev.baton.recipes.leader.Leadership;
-import dev.baton.recipes.leader.RevokedReason;
 import dev.baton.recipes.lock.CohortLock;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.queue.SimpleQueue;
@@ -63,7 +64,7 @@ final class BatonRecipeLibrary implements RecipeLibrary {
                     }
 
                     @Override
-                    public void onRevoked(Leadership leadership, RevokedReason reason) {
+                    public void onEnded(Leadership leadership, EndReason reason) {
                         // the benchmark closes it
                     }
                 });
@@ -87,7 +88,7 @@ final class BatonRecipeLibrary implements RecipeLibrary {
 
     @Override
     public Queue queue(String path) {
-        SimpleQueue queue = SimpleQueue.on(client, path);
+        SimpleQueue<byte[]> queue = SimpleQueue.on(client, path, DataCodec.BYTES);
         return new Queue() {
             @Override
             public void put(byte[] item) throws InterruptedException {
@@ -123,7 +124,7 @@ final class BatonRecipeLibrary implements RecipeLibrary {
     @Override
     public Call increment(String path) {
         DistributedCounter counter = DistributedCounter.on(client, path);
-        return () -> counter.add(1);
+        return () -> counter.addAndGet(1);
     }
 
     @Override

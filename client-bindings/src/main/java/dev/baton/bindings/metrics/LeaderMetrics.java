@@ -1,8 +1,8 @@
 package dev.baton.bindings.metrics;
 
+import dev.baton.recipes.leader.EndReason;
 import dev.baton.recipes.leader.LeaderListener;
 import dev.baton.recipes.leader.Leadership;
-import dev.baton.recipes.leader.RevokedReason;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@code baton.leader.leading}: 1 while this participant can prove that it is the leader, otherwise 0. The sum
  *       over all participants is 1, except during a change of the leader. If it is 0 for longer, there is no leader.
- *   <li>{@code baton.leader.revoked}: the number of leaderships that have ended. The tag {@code reason} has the name of
- *       a {@link RevokedReason}.
+ *   <li>{@code baton.leader.ended}: the number of leaderships that have ended. The tag {@code reason} has the name of
+ *       a {@link EndReason}.
  *   <li>{@code baton.leader.refused}: how often the ensemble refused the participation. Such a participant cannot
  *       become leader.
  * </ul>
  */
 public final class LeaderMetrics implements LeaderListener {
-    private final Map<RevokedReason, Counter> revoked = new EnumMap<>(RevokedReason.class);
+    private final Map<EndReason, Counter> ended = new EnumMap<>(EndReason.class);
     private final Counter refused;
 
     /** The current leadership, or null. */
@@ -44,10 +44,10 @@ public final class LeaderMetrics implements LeaderListener {
                 .tags(tags)
                 .strongReference(true)
                 .register(registry);
-        for (RevokedReason reason : RevokedReason.values()) {
-            revoked.put(
+        for (EndReason reason : EndReason.values()) {
+            ended.put(
                     reason,
-                    Counter.builder("baton.leader.revoked")
+                    Counter.builder("baton.leader.ended")
                             .description("Leaderships of this participant that have ended")
                             .tags(tags.and("reason", reason.name()))
                             .register(registry));
@@ -69,9 +69,9 @@ public final class LeaderMetrics implements LeaderListener {
     }
 
     @Override
-    public void onRevoked(Leadership ended, RevokedReason reason) {
+    public void onEnded(Leadership over, EndReason reason) {
         leadership = null;
-        Objects.requireNonNull(revoked.get(reason)).increment();
+        Objects.requireNonNull(ended.get(reason)).increment();
     }
 
     @Override

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LostReason;
+import dev.baton.recipes.leader.EndReason;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.LeaderOptions;
-import dev.baton.recipes.leader.RevokedReason;
 import dev.baton.recipes.lock.GaveUpReason;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.Mutex;
@@ -105,8 +105,8 @@ class RecipeMetricsTest {
                 .value();
     }
 
-    private double revoked(RevokedReason reason) {
-        return registry.get("baton.leader.revoked")
+    private double revoked(EndReason reason) {
+        return registry.get("baton.leader.ended")
                 .tags("election", "billing", "reason", reason.name())
                 .counter()
                 .count();
@@ -120,8 +120,8 @@ class RecipeMetricsTest {
         latch.start();
         awaitThat(() -> leading() == 1);
         latch.resign(Duration.ofHours(1));
-        awaitThat(() -> revoked(RevokedReason.RESIGNED) == 1 && leading() == 0);
-        assertThat(revoked(RevokedReason.SESSION_LOST)).isZero();
+        awaitThat(() -> revoked(EndReason.RESIGNED) == 1 && leading() == 0);
+        assertThat(revoked(EndReason.SESSION_LOST)).isZero();
         assertThat(registry.get("baton.leader.refused").counter().count()).isZero();
         get(latch.closeAsync());
     }

@@ -15,7 +15,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
@@ -106,9 +105,9 @@ public final class TreeCache implements AutoCloseable {
 
     /**
      * Adds a listener that receives the current state first: a change of type {@code PRESENT} for each znode, and then
-     * a {@link StreamItem.Resynced}. Then it receives each change, in order. This begins when the cache is complete.
+     * {@link TreeCacheListener#onResynced}. Then it receives each change, in order. This begins when the cache is complete.
      */
-    public ListenerRegistration addListener(Consumer<StreamItem> listener) {
+    public ListenerRegistration addListener(TreeCacheListener listener) {
         return driver.addListener(new TreeMirrorDriver.Listener() {
             @Override
             public void begin(List<StreamItem> state) {
@@ -121,7 +120,13 @@ public final class TreeCache implements AutoCloseable {
                     return;
                 }
                 try {
-                    listener.accept(item);
+                    if (item instanceof StreamItem.Change change) {
+                        listener.onChange(change);
+                    } else if (item instanceof StreamItem.Gap gap) {
+                        listener.onGap(gap);
+                    } else if (item instanceof StreamItem.Resynced resynced) {
+                        listener.onResynced(resynced);
+                    }
                 } catch (Throwable e) {
                     LOG.warn("listener of {} failed: item={}", TreeCache.this, item, e);
                 }

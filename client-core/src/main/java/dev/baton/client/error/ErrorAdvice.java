@@ -43,17 +43,17 @@ public record ErrorAdvice(String id, String likelyCause, String remedy) {
             return row(
                     1005,
                     "the application sends requests faster than the ensemble replies",
-                    "wait for replies, raise inFlightMax, or use OverloadPolicy.AWAIT");
+                    "wait for replies, raise maxInFlight, or use OverloadPolicy.AWAIT");
         } else if (kind == RequestTooLargeException.class) {
             return row(
                     1006,
-                    "the data or the transaction is larger than frameBytesMax",
+                    "the data or the transaction is larger than maxFrameBytes",
                     "split or compress the data, or raise the limit on all servers and clients");
         } else if (kind == ResponseTooLargeException.class) {
             return row(
                     1007,
-                    "the znode has too many children or too much data for frameBytesMax",
-                    "distribute the children over several parents, or raise frameBytesMax of this client");
+                    "the znode has too many children or too much data for maxFrameBytes",
+                    "distribute the children over several parents, or raise maxFrameBytes of this client");
         } else if (kind == DeadlineExceededException.class) {
             return row(
                     1008,

@@ -7,10 +7,10 @@ public final class OverloadedException extends BatonException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    public OverloadedException(ErrorContext context, int inFlightMax) {
+    public OverloadedException(ErrorContext context, int maxInFlight) {
         super(
-                context + ": " + inFlightMax
-                        + " requests are already in flight; wait for their replies, raise inFlightMax,"
+                context + ": " + maxInFlight
+                        + " requests are already in flight; wait for their replies, raise maxInFlight,"
                         + " or use OverloadPolicy.AWAIT",
                 context,
                 Applied.NO,

@@ -2,7 +2,7 @@ package dev.baton.client.error;
 
 import java.io.Serial;
 
-/** The request is larger than the client's {@code frameBytesMax}. The client did not send it. */
+/** The request is larger than the client's {@code maxFrameBytes}. The client did not send it. */
 public final class RequestTooLargeException extends BatonException {
     @Serial
     private static final long serialVersionUID = 1L;

@@ -2,7 +2,7 @@ package dev.baton.client.error;
 
 import java.io.Serial;
 
-/** The reply is larger than the client's {@code frameBytesMax}. The client skipped it and keeps the connection. */
+/** The reply is larger than the client's {@code maxFrameBytes}. The client skipped it and keeps the connection. */
 public final class ResponseTooLargeException extends BatonException {
     @Serial
     private static final long serialVersionUID = 1L;
@@ -13,7 +13,7 @@ public final class ResponseTooLargeException extends BatonException {
     public ResponseTooLargeException(ErrorContext context, Applied applied, long sizeBytes, int limitBytes) {
         super(
                 context + ": the reply takes " + sizeBytes + " bytes, the client's maximum is " + limitBytes
-                        + "; split the children or the data of the znode, or raise frameBytesMax",
+                        + "; split the children or the data of the znode, or raise maxFrameBytes",
                 context,
                 applied,
                 null);

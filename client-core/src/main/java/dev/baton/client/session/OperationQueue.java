@@ -28,7 +28,7 @@ final class OperationQueue {
 
     private static final long SCAN_INTERVAL_NANOS = 5_000_000L;
 
-    private final int frameBytesMax;
+    private final int maxFrameBytes;
     private final WatchIndex watches;
     private final ReadBatcher batcher;
     private final Deque<Operation> first = new ArrayDeque<>();
@@ -48,8 +48,8 @@ final class OperationQueue {
         OpRequest removalRequest(Operation operation, Iterable<Operation> inFlight);
     }
 
-    OperationQueue(int frameBytesMax, WatchIndex watches, ReadBatcher batcher) {
-        this.frameBytesMax = frameBytesMax;
+    OperationQueue(int maxFrameBytes, WatchIndex watches, ReadBatcher batcher) {
+        this.maxFrameBytes = maxFrameBytes;
         this.watches = watches;
         this.batcher = batcher;
     }
@@ -182,9 +182,9 @@ final class OperationQueue {
             waiting.addFirst(operation);
             throw e;
         }
-        if (size > frameBytesMax) {
+        if (size > maxFrameBytes) {
             frames.truncate(mark);
-            fail(operation, new RequestTooLargeException(operation.context(zxid), size, frameBytesMax), out);
+            fail(operation, new RequestTooLargeException(operation.context(zxid), size, maxFrameBytes), out);
             return;
         }
         sent(operation, xid, request.op(), nowNanos);

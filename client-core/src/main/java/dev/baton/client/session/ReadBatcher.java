@@ -41,9 +41,9 @@ final class ReadBatcher {
     private int readBytes = READ_BYTES_ASSUMED;
     private boolean refused;
 
-    ReadBatcher(int frameBytesMax) {
-        answerBytesMax = Math.min(ANSWER_BYTES_MAX, frameBytesMax / 2);
-        requestCharsMax = Math.min(ANSWER_BYTES_MAX, frameBytesMax / 2) / BYTES_PER_CHAR;
+    ReadBatcher(int maxFrameBytes) {
+        answerBytesMax = Math.min(ANSWER_BYTES_MAX, maxFrameBytes / 2);
+        requestCharsMax = Math.min(ANSWER_BYTES_MAX, maxFrameBytes / 2) / BYTES_PER_CHAR;
     }
 
     /** Returns whether an operation may share a request with others. */

@@ -35,7 +35,7 @@ final class ReplyHandler {
     private final WatchManager watches;
     private final Keepalive keepalive;
     private final ReadBatcher batcher;
-    private final int frameBytesMax;
+    private final int maxFrameBytes;
     private final List<Auth.Request> credentials;
     private String violation = "";
     private byte @Nullable [] saslToken;
@@ -50,7 +50,7 @@ final class ReplyHandler {
         this.batcher = batcher;
         this.watches = watches;
         this.keepalive = keepalive;
-        this.frameBytesMax = config.frameBytesMax();
+        this.maxFrameBytes = config.maxFrameBytes();
         this.credentials = new ArrayList<>(config.auth());
     }
 
@@ -203,7 +203,7 @@ final class ReplyHandler {
             OperationQueue.fail(
                     operation,
                     new ResponseTooLargeException(
-                            operation.context(zxid), operation.applied(), sizeBytes, frameBytesMax),
+                            operation.context(zxid), operation.applied(), sizeBytes, maxFrameBytes),
                     out);
         }
         return ReplyEffect.GO_ON;

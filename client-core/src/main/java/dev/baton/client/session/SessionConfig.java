@@ -13,7 +13,7 @@ import java.util.List;
  * @param backoffMinNanos first pause after a round over all hosts without success
  * @param backoffMaxNanos longest pause
  * @param closeTimeoutNanos how long a close looks for a server and waits for it
- * @param frameBytesMax largest request frame
+ * @param maxFrameBytes largest request frame
  * @param readOnlyAllowed whether a server without a quorum will do
  * @param chroot stripped from the paths of events
  * @param auth credentials for every connection
@@ -29,7 +29,7 @@ public record SessionConfig(
         long backoffMinNanos,
         long backoffMaxNanos,
         long closeTimeoutNanos,
-        int frameBytesMax,
+        int maxFrameBytes,
         boolean readOnlyAllowed,
         Chroot chroot,
         List<Auth.Request> auth,

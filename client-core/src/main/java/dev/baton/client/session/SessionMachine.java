@@ -80,8 +80,8 @@ public final class SessionMachine {
         hosts = new HostCursor(config);
         connection = new ConnectionLifecycle(hosts, config.connectTimeoutNanos());
         watches = new WatchManager(config.chroot());
-        ReadBatcher batcher = new ReadBatcher(config.frameBytesMax());
-        operations = new OperationQueue(config.frameBytesMax(), watches, batcher);
+        ReadBatcher batcher = new ReadBatcher(config.maxFrameBytes());
+        operations = new OperationQueue(config.maxFrameBytes(), watches, batcher);
         replies = new ReplyHandler(operations, batcher, watches, keepalive, config);
         frames = new FrameDispatcher(hosts, keepalive, replies);
         rebalancer = new Rebalancer(hosts, config.rebalanceNanos());

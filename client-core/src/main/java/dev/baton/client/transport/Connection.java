@@ -21,7 +21,7 @@ final class Connection {
     private final long attempt;
     private final Dialer.Setup setup;
     private final Owner owner;
-    private final int frameBytesMax;
+    private final int maxFrameBytes;
     private final Dialer dialer;
     private @Nullable FrameReader frameReader;
     private @Nullable Channel channel;
@@ -57,11 +57,11 @@ final class Connection {
         void readingResumed();
     }
 
-    Connection(long attempt, int frameBytesMax, Dialer.Setup setup, Owner owner) {
+    Connection(long attempt, int maxFrameBytes, Dialer.Setup setup, Owner owner) {
         this.attempt = attempt;
         this.setup = setup;
         this.owner = owner;
-        this.frameBytesMax = frameBytesMax;
+        this.maxFrameBytes = maxFrameBytes;
         dialer = new Dialer(setup, new DialResult());
     }
 
@@ -154,7 +154,7 @@ final class Connection {
             }
             channel = winner;
             answeredBefore = owner.callsAnswered();
-            frameReader = new FrameReader(attempt, frameBytesMax, owner::input);
+            frameReader = new FrameReader(attempt, maxFrameBytes, owner::input);
             owner.input(new SessionInput.TransportUp(attempt, host));
             owner.turnEnded();
         }

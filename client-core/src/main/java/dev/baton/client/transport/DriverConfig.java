@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The configuration of a {@link SessionDriver}.
  *
  * @param session of the machine
- * @param inFlightMax the maximum number of operations in flight
+ * @param maxInFlight the maximum number of operations in flight
  * @param awaitCredit whether a caller waits if that many operations are in flight, instead of failing
  * @param lookup of host names
  * @param tls null for plain connections
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record DriverConfig(
         SessionConfig session,
-        int inFlightMax,
+        int maxInFlight,
         boolean awaitCredit,
         NameLookup lookup,
         @Nullable TlsEngines tls,

@@ -19,7 +19,7 @@ final class FrameReader {
     private static final int SKIPPED_BYTES_MAX = 256 << 20;
 
     private final long attempt;
-    private final int frameBytesMax;
+    private final int maxFrameBytes;
     private final Consumer<SessionInput> sink;
     private byte[] bytes = new byte[CAPACITY_START];
     private int start;
@@ -27,9 +27,9 @@ final class FrameReader {
     private long skip;
     private boolean broken;
 
-    FrameReader(long attempt, int frameBytesMax, Consumer<SessionInput> sink) {
+    FrameReader(long attempt, int maxFrameBytes, Consumer<SessionInput> sink) {
         this.attempt = attempt;
-        this.frameBytesMax = frameBytesMax;
+        this.maxFrameBytes = maxFrameBytes;
         this.sink = sink;
     }
 
@@ -67,7 +67,7 @@ final class FrameReader {
                 | (bytes[start + 1] & 0xFF) << 16
                 | (bytes[start + 2] & 0xFF) << 8
                 | (bytes[start + 3] & 0xFF);
-        if (length <= 0 || length > Math.max(SKIPPED_BYTES_MAX, frameBytesMax)) {
+        if (length <= 0 || length > Math.max(SKIPPED_BYTES_MAX, maxFrameBytes)) {
             broken = true;
             sink.accept(new SessionInput.Garbage(
                     attempt,
@@ -75,7 +75,7 @@ final class FrameReader {
                             + "); check the port, and whether it needs TLS"));
             return false;
         }
-        if (length > frameBytesMax) {
+        if (length > maxFrameBytes) {
             return cutOversized(length);
         }
         if (available - FrameLimits.LENGTH_BYTES < length) {

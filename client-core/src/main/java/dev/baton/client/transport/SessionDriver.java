@@ -92,8 +92,8 @@ public final class SessionDriver {
         machine = new SessionMachine(config.session(), ticket);
         timeoutNanos = machine.timeoutNanos();
         leaseExpiryNanos = baseNanos;
-        credit = new Semaphore(config.inFlightMax());
-        libraryCredit = new Semaphore(config.inFlightMax());
+        credit = new Semaphore(config.maxInFlight());
+        libraryCredit = new Semaphore(config.maxInFlight());
         Executor callbacks = config.callbackExecutor();
         callbackExecutor = new SerialCallbackExecutor(
                 callbacks == null ? CallbackThreadPool.shared() : callbacks,
@@ -139,8 +139,8 @@ public final class SessionDriver {
     /** Accepts an operation. It fails at once if too many are in flight or the client is closed. */
     public void submit(Operation operation) {
         if (!takeCredit(operation)) {
-            int inFlightMax = config.inFlightMax();
-            completion(operation).fail(new OverloadedException(context(operation), inFlightMax));
+            int maxInFlight = config.maxInFlight();
+            completion(operation).fail(new OverloadedException(context(operation), maxInFlight));
             return;
         }
         submitted.add(operation);
@@ -495,7 +495,7 @@ public final class SessionDriver {
 
     private void connect(SessionOutput.Connect connect) {
         timeline.add("attempt " + connect.attempt() + ": connecting to " + connect.hosts());
-        Connection next = new Connection(connect.attempt(), config.session().frameBytesMax(), dialing, connectionOwner);
+        Connection next = new Connection(connect.attempt(), config.session().maxFrameBytes(), dialing, connectionOwner);
         connection = next;
         next.open(connect.hosts());
         helper.refreshHosts();

@@ -285,7 +285,7 @@ class SessionMachineConnectTest {
                 plain.backoffMinNanos(),
                 plain.backoffMaxNanos(),
                 plain.closeTimeoutNanos(),
-                plain.frameBytesMax(),
+                plain.maxFrameBytes(),
                 false,
                 Chroot.NONE,
                 List.of(new Auth.Request(0, "digest", new byte[] {1, 2})),

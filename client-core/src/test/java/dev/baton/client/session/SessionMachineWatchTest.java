@@ -264,7 +264,7 @@ class SessionMachineWatchTest {
                 plain.backoffMinNanos(),
                 plain.backoffMaxNanos(),
                 plain.closeTimeoutNanos(),
-                plain.frameBytesMax(),
+                plain.maxFrameBytes(),
                 false,
                 new Chroot("/app"),
                 List.of(),

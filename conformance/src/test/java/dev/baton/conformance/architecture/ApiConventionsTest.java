@@ -36,7 +36,7 @@ class ApiConventionsTest {
             "created",
             "registered",
             "elected",
-            "revoked",
+            "ended",
             "revocationRequested",
             "terminated");
 
@@ -167,6 +167,14 @@ class ApiConventionsTest {
         assertThat(types(name)
                         .filter(type -> type.getSimpleName().endsWith("TimeoutException"))
                         .filter(type -> !DeadlineExceededException.class.isAssignableFrom(type)))
+                .isEmpty();
+    }
+
+    /** A limit begins with "max", as in the JDK: {@code withMaxItems}, not {@code withMaxItems}. */
+    @ParameterizedTest
+    @MethodSource("clientPackages")
+    void namesOfLimitsBeginWithMax(String name) {
+        assertThat(methods(name).filter(method -> method.getName().matches(".*[a-z](Max|Min)(Async)?")))
                 .isEmpty();
     }
 

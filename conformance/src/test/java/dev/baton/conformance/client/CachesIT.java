@@ -9,6 +9,7 @@ import dev.baton.client.ClientOptions;
 import dev.baton.client.cache.NearCache;
 import dev.baton.client.cache.StreamIterator;
 import dev.baton.client.cache.TreeCache;
+import dev.baton.client.cache.TreeCacheListener;
 import dev.baton.client.cache.WatchStream;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.stream.Freshness;
@@ -304,7 +305,17 @@ class CachesIT {
         List<String> seen = new java.util.concurrent.CopyOnWriteArrayList<>();
         writer.create(root + "/n", bytes("1"));
         try (TreeCache cache = TreeCache.open(watching, root)) {
-            cache.addListener(item -> seen.add(text(item)));
+            cache.addListener(new TreeCacheListener() {
+                @Override
+                public void onChange(StreamItem.Change change) {
+                    seen.add(text(change));
+                }
+
+                @Override
+                public void onResynced(StreamItem.Resynced resynced) {
+                    seen.add(text(resynced));
+                }
+            });
             await().atMost(LIMIT).until(() -> seen.contains("RESYNCED"));
             writer.setData(root + "/n", bytes("2"));
             await().atMost(LIMIT).until(() -> seen.contains("DATA_CHANGED /n=2"));

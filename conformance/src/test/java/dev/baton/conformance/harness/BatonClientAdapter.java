@@ -62,7 +62,7 @@ final class BatonClientAdapter implements ClientUnderTest {
         client = BatonClient.connect(ClientOptions.of(connectString)
                 .withSessionTimeout(Duration.ofMillis(timeoutMillis))
                 .withOperationTimeout(Duration.ofSeconds(40))
-                .withFrameBytesMax(FRAME_BYTES_MAX));
+                .withMaxFrameBytes(FRAME_BYTES_MAX));
         client.addListener(change -> {
             if (change.current() == ConnectionState.LOST) {
                 lost.countDown();

@@ -76,7 +76,7 @@ final class BatonRaceParticipant implements RaceParticipant {
             try {
                 Leadership leadership = latch.elected().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
                 return new Held(
-                        leadership.fencingToken(), leadership.path(), true, leadership.revoked()::isDone, latch::close);
+                        leadership.fencingToken(), leadership.path(), true, leadership.ended()::isDone, latch::close);
             } catch (Exception e) {
                 latch.close();
                 throw e;
@@ -94,7 +94,7 @@ final class BatonRaceParticipant implements RaceParticipant {
             });
             LeaderLatch.on(client, path, LeaderOptions.of(BATON).withLayout(LeaderOptions.Layout.SELECTOR))
                     .runWhileLeader(
-                            won -> leadership.lead(won.fencingToken(), won.path(), won.revoked()::isDone), threads);
+                            won -> leadership.lead(won.fencingToken(), won.path(), won.ended()::isDone), threads);
             return leadership::await;
         });
     }

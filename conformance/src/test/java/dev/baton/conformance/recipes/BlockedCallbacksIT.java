@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.DataCodec;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.OnBackEnds;
@@ -94,9 +95,9 @@ class BlockedCallbacksIT extends RecipeSuite {
         try (LockHandle lock = mutex.lock(LIMIT)) {
             assertThat(lock.isHeld()).isTrue();
         }
-        assertThat(DistributedCounter.on(client, path + "/counter").update(number -> number + 2))
+        assertThat(DistributedCounter.on(client, path + "/counter").updateAndGet(number -> number + 2))
                 .isEqualTo(2);
-        SimpleQueue queue = closing(SimpleQueue.on(client, path + "/queue"));
+        SimpleQueue<byte[]> queue = closing(SimpleQueue.on(client, path + "/queue", DataCodec.BYTES));
         queue.put(bytes("item"));
         assertThat(text(queue.take(LIMIT))).isEqualTo("item");
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(PROMPT);
@@ -138,7 +139,7 @@ class BlockedCallbacksIT extends RecipeSuite {
     void endNoUpdateLaterThanItsTimeout(BackEnd kind) throws Exception {
         DistributedCounter counter = DistributedCounter.on(client(kind).withTimeout(Duration.ofSeconds(1)), path);
         closing(release::countDown);
-        CompletableFuture<Long> blocked = counter.updateAsync(number -> {
+        CompletableFuture<Long> blocked = counter.updateAndGetAsync(number -> {
             try {
                 release.await();
             } catch (InterruptedException e) {

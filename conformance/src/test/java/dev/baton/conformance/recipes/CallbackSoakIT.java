@@ -179,7 +179,7 @@ class CallbackSoakIT extends RecipeSuite {
 
     private void add(BatonClient client, DistributedCounter counter) throws InterruptedException {
         try {
-            counter.update(number -> {
+            counter.updateAndGet(number -> {
                 if (ThreadLocalRandom.current().nextInt(10) == 0) {
                     user.callback(client);
                 }

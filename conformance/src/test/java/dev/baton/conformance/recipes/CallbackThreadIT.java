@@ -24,7 +24,6 @@ import dev.baton.recipes.lock.LockInspector;
 import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.node.NodeValue;
-import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.semaphore.DistributedSemaphore;
@@ -82,13 +81,15 @@ class CallbackThreadIT extends RecipeSuite {
     private Map<String, ThrowingCallable> blockingCalls(BatonClient client) {
         byte[] item = bytes("item");
         Map<String, ThrowingCallable> calls = new LinkedHashMap<>();
-        calls.put("queue", () -> SimpleQueue.on(client, path + "/queue").put(item));
+        calls.put(
+                "queue",
+                () -> SimpleQueue.on(client, path + "/queue", DataCodec.BYTES).put(item));
         calls.put(
                 "work",
-                () -> WorkQueue.on(client, path + "/work", QueueOrder.ARRIVAL).put(item));
+                () -> WorkQueue.on(client, path + "/work", DataCodec.BYTES).put(item));
         calls.put(
                 "counter",
-                () -> DistributedCounter.on(client, path + "/counter").add(1));
+                () -> DistributedCounter.on(client, path + "/counter").addAndGet(1));
         calls.put(
                 "value",
                 () -> NodeValue.on(client, path + "/value", DataCodec.UTF_8).set("x"));

@@ -93,7 +93,7 @@ class ConfigurationIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void theHistoryRemovesOldVersionsButNotTheActiveOne(BackEnd kind) throws Exception {
-        ConfigStore store = ConfigStore.on(client(kind), path).withHistoryMax(2);
+        ConfigStore store = ConfigStore.on(client(kind), path).withMaxHistory(2);
         ConfigVersion first = store.publish(update("a", "1"));
         for (int i = 0; i < 4; i++) {
             ConfigVersion staged = get(store.stageAsync(update("a", "staged"), Audience.percent(1)));

@@ -46,7 +46,7 @@ class CounterConformanceIT extends RecipeSuite {
         for (int i = 0; i < 4; i++) {
             DistributedCounter counter = DistributedCounter.on(client(kind), path);
             for (int j = 0; j < 100; j++) {
-                changes.add(counter.addAsync(1));
+                changes.add(counter.addAndGetAsync(1));
             }
         }
         Set<Long> results = new HashSet<>();
@@ -59,7 +59,7 @@ class CounterConformanceIT extends RecipeSuite {
         assertThat(reader.compareAndSet(399, 0)).isFalse();
         assertThat(reader.compareAndSet(400, 7)).isTrue();
         reader.set(-3);
-        assertThat(reader.add(10)).isEqualTo(7);
+        assertThat(reader.addAndGet(10)).isEqualTo(7);
     }
 
     /** Another client changes the number that this client has cached. */
@@ -89,8 +89,8 @@ class CounterConformanceIT extends RecipeSuite {
         }
         for (int round = 0; round < 60; round++) {
             links.get(round % 2).cutAfterBytes(Direction.TO_CLIENT, round * 11L);
-            changes.add(counters.get(0).addAsync(1));
-            changes.add(counters.get(1).addAsync(1));
+            changes.add(counters.get(0).addAndGetAsync(1));
+            changes.add(counters.get(1).addAndGetAsync(1));
             get(changes.get(changes.size() - 1 - round % 2).handle((change, error) -> 0));
         }
         int settled = 0;
@@ -116,18 +116,18 @@ class CounterConformanceIT extends RecipeSuite {
         FaultProxy link = link(kind);
         BatonClient client = client(link, LONG_SESSION);
         DistributedCounter counter = DistributedCounter.on(client, path);
-        counter.add(1);
+        counter.addAndGet(1);
         cut(link, client);
         DistributedCounter hasty = DistributedCounter.on(client.withTimeout(Duration.ofMillis(200)), path);
-        assertThatThrownBy(() -> hasty.add(1)).isInstanceOf(DeadlineExceededException.class);
+        assertThatThrownBy(() -> hasty.addAndGet(1)).isInstanceOf(DeadlineExceededException.class);
         link.heal();
-        assertThat(counter.add(1)).isEqualTo(2);
+        assertThat(counter.addAndGet(1)).isEqualTo(2);
         assertThatThrownBy(() -> DistributedCounter.on(client, path, DistributedCounter.Format.INT)
-                        .add(1))
+                        .addAndGet(1))
                 .isInstanceOf(MalformedValueException.class);
-        assertThatThrownBy(() -> counter.add(Long.MAX_VALUE)).isInstanceOf(ArithmeticException.class);
+        assertThatThrownBy(() -> counter.addAndGet(Long.MAX_VALUE)).isInstanceOf(ArithmeticException.class);
         client.close();
-        assertThatThrownBy(() -> counter.add(1)).isInstanceOf(ClientClosedException.class);
+        assertThatThrownBy(() -> counter.addAndGet(1)).isInstanceOf(ClientClosedException.class);
         assertThatThrownBy(counter::get).isInstanceOf(ClientClosedException.class);
         assertThat(DistributedCounter.on(observer(kind), path).get()).isEqualTo(2);
     }
@@ -137,7 +137,7 @@ class CounterConformanceIT extends RecipeSuite {
     void curatorsCountersUseTheSameZnodes(BackEnd kind) throws Exception {
         CuratorFramework curator = curator(kind);
         DistributedCounter ours = DistributedCounter.on(client(kind), path + "/long");
-        assertThat(ours.add(5)).isEqualTo(5);
+        assertThat(ours.addAndGet(5)).isEqualTo(5);
         var theirs = new DistributedAtomicLong(curator, path + "/long", new RetryNTimes(1_000, 2));
         // its server can lag behind ours
         curator.sync().forPath(path + "/long");
@@ -145,7 +145,7 @@ class CounterConformanceIT extends RecipeSuite {
         List<CompletableFuture<Long>> changes = new ArrayList<>();
         int succeeded = 0;
         for (int i = 0; i < 100; i++) {
-            changes.add(ours.addAsync(1));
+            changes.add(ours.addAndGetAsync(1));
             succeeded += theirs.add(1L).succeeded() ? 1 : 0;
         }
         for (CompletableFuture<Long> change : changes) {
@@ -157,11 +157,11 @@ class CounterConformanceIT extends RecipeSuite {
         var theirCount = closing(new SharedCount(curator, path + "/int", 17));
         theirCount.start();
         DistributedCounter ourCount = DistributedCounter.on(client(kind), path + "/int", DistributedCounter.Format.INT);
-        assertThat(ourCount.add(1)).isEqualTo(18);
+        assertThat(ourCount.addAndGet(1)).isEqualTo(18);
         await().atMost(LIMIT).until(() -> theirCount.getCount() == 18);
         theirCount.setCount(20);
         assertThat(ourCount.get()).isEqualTo(20);
-        assertThatThrownBy(() -> ourCount.add(Integer.MAX_VALUE)).isInstanceOf(ArithmeticException.class);
+        assertThatThrownBy(() -> ourCount.addAndGet(Integer.MAX_VALUE)).isInstanceOf(ArithmeticException.class);
     }
 
     @ParameterizedTest

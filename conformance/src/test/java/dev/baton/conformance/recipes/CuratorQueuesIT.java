@@ -1,11 +1,12 @@
 package dev.baton.conformance.recipes;
 
+import static dev.baton.conformance.recipes.ItemRanks.ranked;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.baton.client.DataCodec;
 import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.OnBackEnds;
-import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
@@ -29,7 +30,7 @@ class CuratorQueuesIT extends RecipeSuite {
     @OnBackEnds(simulated = false)
     void curatorsSimpleQueueUsesTheSameZnodes(BackEnd kind) throws Exception {
         var theirs = new SimpleDistributedQueue(curator(kind), path);
-        SimpleQueue ours = closing(SimpleQueue.on(client(kind), path));
+        SimpleQueue<byte[]> ours = closing(SimpleQueue.on(client(kind), path, DataCodec.BYTES));
         theirs.offer(bytes("from curator"));
         assertThat(text(ours.take(LIMIT))).isEqualTo("from curator");
         ours.put(bytes("1"));
@@ -45,8 +46,8 @@ class CuratorQueuesIT extends RecipeSuite {
         List<String> consumed = Collections.synchronizedList(new ArrayList<>());
         String locks = path + "/locks";
         String items = path + "/items";
-        WorkQueue ours = closing(WorkQueue.on(
-                client(kind), items, WorkQueueOptions.of(QueueOrder.ARRIVAL).withClaimPath(locks)));
+        WorkQueue<byte[]> ours = closing(
+                WorkQueue.on(client(kind), items, DataCodec.BYTES, WorkQueueOptions.DEFAULT.withClaimPath(locks)));
         try (DistributedQueue<String> producer = QueueBuilder.builder(
                         curator, (QueueConsumer<String>) null, TEXT, items)
                 .lockPath(locks)
@@ -54,12 +55,12 @@ class CuratorQueuesIT extends RecipeSuite {
             producer.start();
             producer.put("theirs");
             assertThat(producer.flushPuts(30, TimeUnit.SECONDS)).isTrue();
-            WorkItem item = ours.take(LIMIT);
-            assertThat(text(item.data())).isEqualTo("theirs");
+            WorkItem<byte[]> item = ours.take(LIMIT);
+            assertThat(text(item.value())).isEqualTo("theirs");
             item.ack();
         }
         get(ours.putAsync(bytes("ours 1")));
-        WorkItem held = ours.take(LIMIT);
+        WorkItem<byte[]> held = ours.take(LIMIT);
         get(ours.putAsync(bytes("ours 2")));
         try (DistributedQueue<String> consumer = QueueBuilder.builder(curator, new Consumer(consumed), TEXT, items)
                 .lockPath(locks)
@@ -72,7 +73,8 @@ class CuratorQueuesIT extends RecipeSuite {
             await().atMost(LIMIT).until(() -> consumed.containsAll(List.of("ours 1", "ours 3")));
         }
         awaitChildren(kind, items, 0);
-        WorkQueue priorities = closing(WorkQueue.on(client(kind), path + "/p", QueueOrder.PRIORITY));
+        WorkQueue<byte[]> priorities =
+                closing(WorkQueue.on(client(kind), path + "/p", DataCodec.BYTES, ItemRanks.BY_PRIORITY));
         try (var theirs = QueueBuilder.builder(curator, (QueueConsumer<String>) null, TEXT, path + "/p")
                 .buildPriorityQueue(1)) {
             theirs.start();
@@ -80,18 +82,19 @@ class CuratorQueuesIT extends RecipeSuite {
             theirs.put("minus one", -1);
             assertThat(theirs.flushPuts(30, TimeUnit.SECONDS)).isTrue();
         }
-        get(priorities.putAsync(bytes("two"), 2));
+        get(priorities.putAsync(ranked(bytes("two"), 2)));
         for (String expected : List.of("minus one", "two", "five")) {
-            assertThat(text(priorities.take(LIMIT).data())).isEqualTo(expected);
+            assertThat(text(priorities.take(LIMIT).value())).isEqualTo(expected);
         }
-        WorkQueue delays = closing(WorkQueue.on(client(kind), path + "/d", QueueOrder.DELAY));
+        WorkQueue<byte[]> delays =
+                closing(WorkQueue.on(client(kind), path + "/d", DataCodec.BYTES, ItemRanks.BY_DUE_TIME));
         try (var theirs = QueueBuilder.builder(curator, (QueueConsumer<String>) null, TEXT, path + "/d")
                 .buildDelayQueue()) {
             theirs.start();
             theirs.put("due", System.currentTimeMillis() + 300);
             assertThat(theirs.flushPuts(30, TimeUnit.SECONDS)).isTrue();
         }
-        assertThat(text(delays.take(LIMIT).data())).isEqualTo("due");
+        assertThat(text(delays.take(LIMIT).value())).isEqualTo("due");
     }
 
     private static final QueueSerializer<String> TEXT = new QueueSerializer<>() {

@@ -14,6 +14,7 @@ import dev.baton.recipes.discovery.InstanceState;
 import dev.baton.recipes.discovery.LoadBalancer;
 import dev.baton.recipes.discovery.LoadBalancingPolicy;
 import dev.baton.recipes.discovery.NoInstanceException;
+import dev.baton.recipes.discovery.OutlierOptions;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
 import dev.baton.recipes.discovery.ServiceRegistration;
@@ -68,7 +69,7 @@ class DiscoveryConformanceIT extends RecipeSuite {
         ServiceView view = closing(ServiceDiscovery.on(client(kind), path).view("orders"));
         assertThat(view.awaitReady(LIMIT)).isTrue();
         assertThat(view.snapshot().instances()).isEmpty();
-        LoadBalancer balancer = LoadBalancer.of(view, LoadBalancingPolicy.roundRobin());
+        LoadBalancer balancer = LoadBalancer.of(view, LoadBalancingPolicy.roundRobin(), OutlierOptions.DEFAULT);
         assertThatThrownBy(() -> balancer.call(ServiceInstance::id))
                 .isInstanceOf(NoInstanceException.class)
                 .hasMessageContaining("service 'orders'")
@@ -522,7 +523,7 @@ class DiscoveryConformanceIT extends RecipeSuite {
             await("instance " + i)
                     .atMost(LIMIT)
                     .until(() -> view.snapshot().up().stream()
-                            .anyMatch(one -> one.address().equals(host)));
+                            .anyMatch(one -> one.host().equals(host)));
             if (i == 0) {
                 closing(view.addListener(
                         snapshot -> sizes.add(snapshot.instances().size()))::close);

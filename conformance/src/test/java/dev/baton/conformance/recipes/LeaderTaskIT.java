@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.client.BatonClient;
 import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.OnBackEnds;
+import dev.baton.recipes.leader.EndReason;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.LeaderListener;
 import dev.baton.recipes.leader.LeaderOptions;
 import dev.baton.recipes.leader.LeaderTask;
 import dev.baton.recipes.leader.Leadership;
-import dev.baton.recipes.leader.RevokedReason;
 import dev.baton.testing.FaultProxy;
 import java.time.Duration;
 import java.util.List;
@@ -81,7 +81,7 @@ class LeaderTaskIT extends RecipeSuite {
         LeaderLatch next = nextInLine(kind);
         CompletableFuture<Void> closed = latch.closeAsync();
         get(work.interrupted);
-        assertThat(get(leadership.revoked())).isEqualTo(RevokedReason.CLOSED);
+        assertThat(get(leadership.ended())).isEqualTo(EndReason.CLOSED);
         assertThat(leadership.isHeld()).isFalse();
         assertThat(get(client.existsAsync(leadership.path()))).as("the node").isPresent();
         assertThat(closed).isNotDone();
@@ -97,7 +97,7 @@ class LeaderTaskIT extends RecipeSuite {
         closing((AutoCloseable) work.end::countDown);
         LeaderLatch latch = closing(LeaderLatch.on(client(kind), path, LeaderOptions.of("one")));
         CompletableFuture<Leadership> elected = new CompletableFuture<>();
-        CompletableFuture<RevokedReason> revoked = new CompletableFuture<>();
+        CompletableFuture<EndReason> revoked = new CompletableFuture<>();
         latch.addListener(new LeaderListener() {
             @Override
             public void onElected(Leadership leadership) {
@@ -105,7 +105,7 @@ class LeaderTaskIT extends RecipeSuite {
             }
 
             @Override
-            public void onRevoked(Leadership leadership, RevokedReason reason) {
+            public void onEnded(Leadership leadership, EndReason reason) {
                 revoked.complete(reason);
             }
         });
@@ -114,7 +114,7 @@ class LeaderTaskIT extends RecipeSuite {
         assertThat(get(work.begun)).isSameAs(get(elected));
         LeaderLatch next = nextInLine(kind);
         latch.resign(Duration.ofHours(1));
-        assertThat(get(revoked)).isEqualTo(RevokedReason.RESIGNED);
+        assertThat(get(revoked)).isEqualTo(EndReason.RESIGNED);
         get(work.interrupted);
         assertThat(next.isLeader()).isFalse();
         work.end.countDown();
@@ -132,7 +132,7 @@ class LeaderTaskIT extends RecipeSuite {
         LeaderLatch next = nextInLine(kind);
         assertThat(get(latch.requestRevocationAsync()).orElseThrow().fencingToken())
                 .isEqualTo(leadership.fencingToken());
-        assertThat(get(leadership.revoked())).isEqualTo(RevokedReason.PREEMPTED);
+        assertThat(get(leadership.ended())).isEqualTo(EndReason.PREEMPTED);
         get(work.interrupted);
         work.end.countDown();
         get(next.elected());
@@ -148,7 +148,7 @@ class LeaderTaskIT extends RecipeSuite {
         LeaderLatch next = nextInLine(kind);
         healthy.set(false);
         get(work.interrupted);
-        assertThat(get(leadership.revoked())).isEqualTo(RevokedReason.UNHEALTHY);
+        assertThat(get(leadership.ended())).isEqualTo(EndReason.UNHEALTHY);
         assertThat(get(client.existsAsync(leadership.path()))).as("the node").isPresent();
         assertThat(next.isLeader()).isFalse();
         work.end.countDown();
@@ -165,7 +165,7 @@ class LeaderTaskIT extends RecipeSuite {
         LeaderLatch next = nextInLine(kind);
         loseSession(link, client);
         get(next.elected());
-        assertThat(get(leadership.revoked())).isEqualTo(RevokedReason.SESSION_LOST);
+        assertThat(get(leadership.ended())).isEqualTo(EndReason.SESSION_LOST);
         get(work.interrupted);
         CompletableFuture<Void> closed = latch.closeAsync();
         get(closed);
@@ -184,7 +184,7 @@ class LeaderTaskIT extends RecipeSuite {
         });
         Leadership leadership = get(begun);
         cut(link, client);
-        assertThat(get(leadership.revoked())).isEqualTo(RevokedReason.LEASE_EXPIRING);
+        assertThat(get(leadership.ended())).isEqualTo(EndReason.LEASE_EXPIRING);
         link.heal();
     }
 
@@ -210,7 +210,7 @@ class LeaderTaskIT extends RecipeSuite {
         LeaderLatch next = nextInLine(kind);
         latch.resign(Duration.ZERO);
         get(work.interrupted);
-        assertThat(get(leadership.revoked())).isEqualTo(RevokedReason.RESIGNED);
+        assertThat(get(leadership.ended())).isEqualTo(EndReason.RESIGNED);
         assertThat(get(next.elected()).fencingToken()).isGreaterThan(leadership.fencingToken());
         assertThat(childCount(kind, path)).as("the next leader alone").isOne();
         work.end.countDown();
@@ -225,7 +225,7 @@ class LeaderTaskIT extends RecipeSuite {
         LeaderLatch latch = leader(client(kind), LeaderOptions.of("one").withRevocationGrace(SOON));
         Leadership leadership = get(work.begun);
         get(latch.closeAsync());
-        assertThat(get(leadership.revoked())).isEqualTo(RevokedReason.CLOSED);
+        assertThat(get(leadership.ended())).isEqualTo(EndReason.CLOSED);
         assertThat(work.end.getCount()).as("the task still runs").isOne();
         awaitChildren(kind, path, 0);
     }
@@ -234,13 +234,13 @@ class LeaderTaskIT extends RecipeSuite {
     @OnBackEnds
     void aTaskThatReturnsEndsTheLeadershipAndRunsAgain(BackEnd kind) throws Exception {
         List<Long> tokens = new CopyOnWriteArrayList<>();
-        List<RevokedReason> reasons = new CopyOnWriteArrayList<>();
+        List<EndReason> reasons = new CopyOnWriteArrayList<>();
         LeaderLatch latch = closing(LeaderLatch.on(client(kind), path));
         latch.addListener(leadership -> {}, reasons::add);
         latch.runWhileLeader(leadership -> tokens.add(leadership.fencingToken()));
         await().atMost(LIMIT).until(() -> tokens.size() >= 3);
         assertThat(tokens).isSorted().doesNotHaveDuplicates();
-        assertThat(reasons).isNotEmpty().containsOnly(RevokedReason.RESIGNED);
+        assertThat(reasons).isNotEmpty().containsOnly(EndReason.RESIGNED);
     }
 
     @ParameterizedTest

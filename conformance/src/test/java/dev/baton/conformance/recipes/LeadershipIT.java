@@ -11,13 +11,13 @@ import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.OnBackEnds;
 import dev.baton.data.WatcherType;
 import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.leader.EndReason;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.LeaderListener;
 import dev.baton.recipes.leader.LeaderOptions;
 import dev.baton.recipes.leader.LeaderView;
 import dev.baton.recipes.leader.Leadership;
 import dev.baton.recipes.leader.Participant;
-import dev.baton.recipes.leader.RevokedReason;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.FaultProxy.Direction;
 import java.time.Duration;
@@ -51,7 +51,7 @@ class LeadershipIT extends RecipeSuite {
         }
 
         @Override
-        public void onRevoked(Leadership leadership, RevokedReason reason) {
+        public void onEnded(Leadership leadership, EndReason reason) {
             entries.add("revoked " + reason);
         }
 
@@ -100,7 +100,7 @@ class LeadershipIT extends RecipeSuite {
         Leadership two = get(second.elected());
         assertThat(two.fencingToken()).isGreaterThan(one.fencingToken());
         assertThat(one.isHeld()).isFalse();
-        assertThat(get(one.revoked())).isEqualTo(RevokedReason.CLOSED);
+        assertThat(get(one.ended())).isEqualTo(EndReason.CLOSED);
         assertThat(diary.terms()).containsExactly("elected", "revoked CLOSED");
         assertThatThrownBy(() -> get(first.elected()))
                 .isInstanceOf(ExecutionException.class)
@@ -118,7 +118,7 @@ class LeadershipIT extends RecipeSuite {
         awaitChildren(kind, path, 2);
         first.resign(Duration.ofHours(1));
         get(second.elected());
-        assertThat(get(leadership.revoked())).isEqualTo(RevokedReason.RESIGNED);
+        assertThat(get(leadership.ended())).isEqualTo(EndReason.RESIGNED);
         awaitChildren(kind, path, 1);
         second.resign(Duration.ZERO);
         assertThat(get(second.elected()).isHeld()).isTrue();
@@ -138,7 +138,7 @@ class LeadershipIT extends RecipeSuite {
             }
 
             @Override
-            public void onRevoked(Leadership leadership, RevokedReason reason) {}
+            public void onEnded(Leadership leadership, EndReason reason) {}
         });
         latch.addListener(diary);
         latch.start();
@@ -158,11 +158,11 @@ class LeadershipIT extends RecipeSuite {
         awaitChildren(kind, path, 2);
         assertThat(get(view.requestRevocationAsync()).orElseThrow().fencingToken())
                 .isEqualTo(leadership.fencingToken());
-        assertThat(get(leadership.revoked())).isEqualTo(RevokedReason.PREEMPTED);
+        assertThat(get(leadership.ended())).isEqualTo(EndReason.PREEMPTED);
         Leadership next = get(second.elected());
         awaitChildren(kind, path, 2);
         assertThat(get(first.requestRevocationAsync()).orElseThrow().id()).isEqualTo("two");
-        assertThat(get(next.revoked())).isEqualTo(RevokedReason.PREEMPTED);
+        assertThat(get(next.ended())).isEqualTo(EndReason.PREEMPTED);
         assertThat(get(first.elected()).isHeld()).isTrue();
     }
 
@@ -177,7 +177,7 @@ class LeadershipIT extends RecipeSuite {
         awaitChildren(kind, path, 2);
         healthy.set(false);
         get(second.elected());
-        assertThat(get(leadership.revoked())).isEqualTo(RevokedReason.UNHEALTHY);
+        assertThat(get(leadership.ended())).isEqualTo(EndReason.UNHEALTHY);
         awaitChildren(kind, path, 1);
         healthy.set(true);
         awaitChildren(kind, path, 2);
@@ -216,7 +216,7 @@ class LeadershipIT extends RecipeSuite {
         get(second.closeAsync());
         Leadership leadership = get(third.start().elected());
         hangs.set(true);
-        assertThat(get(leadership.revoked())).isEqualTo(RevokedReason.UNHEALTHY);
+        assertThat(get(leadership.ended())).isEqualTo(EndReason.UNHEALTHY);
     }
 
     /** Field report CURATOR-171 and similar ones: a latch did not notice that its node was deleted. */
@@ -230,7 +230,7 @@ class LeadershipIT extends RecipeSuite {
         LeaderLatch second = latch(client(kind), LeaderOptions.of("two")).start();
         awaitChildren(kind, path, 2);
         get(observer(kind).deleteAsync(leadership.path()));
-        assertThat(get(leadership.revoked())).isEqualTo(RevokedReason.NODE_DELETED);
+        assertThat(get(leadership.ended())).isEqualTo(EndReason.NODE_DELETED);
         assertThat(get(second.elected()).fencingToken()).isGreaterThan(leadership.fencingToken());
         awaitChildren(kind, path, 2);
         assertThat(diary.terms()).containsExactly("elected", "revoked NODE_DELETED");
@@ -250,7 +250,7 @@ class LeadershipIT extends RecipeSuite {
         get(observer(kind).deleteAsync(leadership.path()));
         get(observer(kind).deleteAsync(path).exceptionally(reapedAlready -> null));
         link.heal();
-        assertThat(get(leadership.revoked())).isEqualTo(RevokedReason.NODE_DELETED);
+        assertThat(get(leadership.ended())).isEqualTo(EndReason.NODE_DELETED);
         await().atMost(LIMIT).until(latch::isLeader);
         assertThat(latch.leadership().orElseThrow().fencingToken()).isGreaterThan(leadership.fencingToken());
     }
@@ -267,7 +267,7 @@ class LeadershipIT extends RecipeSuite {
         link.cut();
         await().atMost(LIMIT).until(() -> diary.entries().contains("suspended"));
         assertThat(latch.isLeader()).isFalse();
-        assertThat(leadership.revoked()).isNotDone();
+        assertThat(leadership.ended()).isNotDone();
         link.heal();
         await().atMost(LIMIT).until(latch::isLeader);
         assertThat(latch.leadership()).contains(leadership);
@@ -295,13 +295,13 @@ class LeadershipIT extends RecipeSuite {
             }
 
             @Override
-            public void onRevoked(Leadership ended, RevokedReason reason) {}
+            public void onEnded(Leadership ended, EndReason reason) {}
         });
         second.start();
         awaitChildren(kind, path, 2);
         link.blackHole();
         assertThat(get(ledAtElection)).isFalse();
-        assertThat(get(leadership.revoked())).isEqualTo(RevokedReason.SESSION_LOST);
+        assertThat(get(leadership.ended())).isEqualTo(EndReason.SESSION_LOST);
         link.heal();
         link.cut();
         awaitChildren(kind, path, 2);
@@ -390,11 +390,11 @@ class LeadershipIT extends RecipeSuite {
         assertThat(get(first).orElseThrow().fencingToken()).isEqualTo(leadership.fencingToken());
 
         CompletableFuture<Leadership> current = new CompletableFuture<>();
-        CompletableFuture<RevokedReason> end = new CompletableFuture<>();
+        CompletableFuture<EndReason> end = new CompletableFuture<>();
         latch.addListener(current::complete, end::complete);
         assertThat(get(current)).isSameAs(leadership);
         get(latch.closeAsync());
-        assertThat(get(end)).isEqualTo(RevokedReason.CLOSED);
+        assertThat(get(end)).isEqualTo(EndReason.CLOSED);
     }
 
     @ParameterizedTest

@@ -134,7 +134,7 @@ class ListenerErrorsIT extends RecipeSuite {
         assertThatThrownBy(() -> get(refusing.publishAsync(publication("x"))))
                 .hasCauseInstanceOf(ConfigRefusedException.class);
         NodeValue<String> value = NodeValue.on(client, path + "/value", DataCodec.UTF_8);
-        assertThatThrownBy(() -> get(value.updateAsync(before -> {
+        assertThatThrownBy(() -> get(value.updateAndGetAsync(before -> {
                     throw error();
                 })))
                 .hasCauseInstanceOf(NoClassDefFoundError.class);
@@ -152,7 +152,7 @@ class ListenerErrorsIT extends RecipeSuite {
                     }
 
                     @Override
-                    public CompletionStage<Void> onRevoked(Partition partition, boolean lost) {
+                    public CompletionStage<Void> onEnded(Partition partition, boolean lost) {
                         throw error();
                     }
                 }));

@@ -170,8 +170,8 @@ class LockFeaturesIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(ensembles = true)
     void aCohortPassesTheLockOnAndThenReleasesIt(BackEnd kind) throws Exception {
-        int handOversMax = 5;
-        CohortLock cohort = CohortLock.of(Mutex.on(client(kind), path), handOversMax);
+        int maxHandOvers = 5;
+        CohortLock cohort = CohortLock.of(Mutex.on(client(kind), path), maxHandOvers);
         List<Long> tokens = new ArrayList<>();
         LockHandle first = cohort.lock(LIMIT);
         CompletableFuture<LockHandle> other = Mutex.on(client(kind), path).lockAsync(LIMIT);
@@ -185,7 +185,7 @@ class LockFeaturesIT extends RecipeSuite {
         first.release();
         assertThat(first.state()).isEqualTo(LockState.RELEASED);
         for (int i = 0; i < turns.size(); i++) {
-            if (i == handOversMax) {
+            if (i == maxHandOvers) {
                 LockHandle otherHeld = get(other);
                 assertThat(turns.get(i)).as("the other member is next").isNotDone();
                 otherHeld.release();
@@ -193,18 +193,18 @@ class LockFeaturesIT extends RecipeSuite {
             LockHandle turn = get(turns.get(i));
             // a hand-over needs no request, so a second one would have happened by now
             assertThat(turns.stream().filter(CompletableFuture::isDone)).hasSize(i + 1);
-            assertThat(other.isDone()).isEqualTo(i >= handOversMax);
+            assertThat(other.isDone()).isEqualTo(i >= maxHandOvers);
             tokens.add(turn.fencingToken());
             turn.release();
         }
-        assertThat(tokens.subList(0, handOversMax))
+        assertThat(tokens.subList(0, maxHandOvers))
                 .as("hand-overs before the other one")
                 .containsOnly(first.fencingToken());
         assertThat(tokens).hasSize(40).isSorted();
         // 5 with the first node, then 6 with each; fewer with a node that is released because a connection broke
         assertThat(tokens.stream().collect(Collectors.groupingBy(token -> token, Collectors.counting())))
-                .allSatisfy((token, count) -> assertThat(count).isLessThanOrEqualTo(handOversMax + 1))
-                .containsValue(handOversMax + 1L);
+                .allSatisfy((token, count) -> assertThat(count).isLessThanOrEqualTo(maxHandOvers + 1))
+                .containsValue(maxHandOvers + 1L);
         awaitChildren(kind, path, 0);
         LockHandle held = Mutex.on(client(kind), path).lock(LIMIT);
         assertThatThrownBy(() -> cohort.lock(SOON)).isInstanceOf(LockTimeoutException.class);

@@ -3,6 +3,7 @@ package dev.baton.conformance.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.DataCodec;
 import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.OnBackEnds;
 import dev.baton.recipes.atomic.DistributedCounter;
@@ -63,12 +64,12 @@ class MissingChrootIT extends RecipeSuite {
         all.put("semaphore", client -> DistributedSemaphore.on(client, "/x", 2).acquire(1, LIMIT));
         all.put(
                 "shared-limit",
-                client -> closing(DistributedSemaphore.withSharedLimit(client, "/x", "/limit", 2))
-                        .setPermitsMax(3));
+                client -> closing(DistributedSemaphore.open(client, "/x", "/limit", 2))
+                        .setMaxPermits(3));
         all.put(
                 "leader",
                 client -> get(closing(LeaderLatch.on(client, "/x")).start().elected()));
-        all.put("counter", client -> DistributedCounter.on(client, "/x").add(1));
+        all.put("counter", client -> DistributedCounter.on(client, "/x").addAndGet(1));
         all.put("ids", client -> IdAllocator.on(client, "/x").next());
         all.put("barrier", client -> DistributedBarrier.on(client, "/x").set());
         all.put(
@@ -85,8 +86,12 @@ class MissingChrootIT extends RecipeSuite {
                 "group",
                 client -> get(closing(ProcessGroup.on(client, "/x").join("one", new byte[0]))
                         .joined()));
-        all.put("queue", client -> closing(SimpleQueue.on(client, "/x")).put(new byte[1]));
-        all.put("work", client -> closing(WorkQueue.on(client, "/x")).put(new byte[1]));
+        all.put(
+                "queue",
+                client -> closing(SimpleQueue.on(client, "/x", DataCodec.BYTES)).put(new byte[1]));
+        all.put(
+                "work",
+                client -> closing(WorkQueue.on(client, "/x", DataCodec.BYTES)).put(new byte[1]));
         all.put(
                 "service",
                 client -> get(closing(ServiceDiscovery.on(client, "/x")

@@ -137,7 +137,7 @@ class MutexConformanceIT extends RecipeSuite {
         BatonClient full = closing(BatonClient.connect(ClientOptions.of(link.connectString())
                 .withSessionTimeout(LONG_SESSION)
                 .withOperationTimeout(LIMIT)
-                .withInFlightMax(1)
+                .withMaxInFlight(1)
                 .withOverloadPolicy(OverloadPolicy.AWAIT)));
         LockHandle held = Mutex.on(full, path).lock(LIMIT);
         link.hold(Direction.TO_CLIENT);

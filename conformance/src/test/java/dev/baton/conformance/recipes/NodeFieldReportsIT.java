@@ -37,7 +37,6 @@ import dev.baton.recipes.group.GroupView;
 import dev.baton.recipes.group.ProcessGroup;
 import dev.baton.recipes.node.NodeValue;
 import dev.baton.recipes.node.PersistentNode;
-import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.testing.FaultProxy;
@@ -52,7 +51,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 class NodeFieldReportsIT extends RecipeSuite {
     private Map<String, CompletableFuture<?>> callsOn(BatonClient client) {
         Map<String, CompletableFuture<?>> calls = new LinkedHashMap<>();
-        calls.put("counter add", DistributedCounter.on(client, path).addAsync(1));
+        calls.put("counter add", DistributedCounter.on(client, path).addAndGetAsync(1));
         calls.put("counter get", DistributedCounter.on(client, path).getAsync());
         calls.put("value set", NodeValue.on(client, path, DataCodec.UTF_8).setAsync("x"));
         calls.put("id", IdAllocator.on(client, path, 10).nextAsync());
@@ -69,10 +68,10 @@ class NodeFieldReportsIT extends RecipeSuite {
         calls.put("double barrier", DistributedDoubleBarrier.on(client, path, 2).enterAsync(LIMIT));
         calls.put("latch", DistributedCountDownLatch.on(client, path).awaitAsync(LIMIT));
         calls.put("rendezvous", DistributedCyclicBarrier.on(client, path, 2).awaitAsync(LIMIT));
-        calls.put("queue put", SimpleQueue.on(client, path).putAsync(bytes("x")));
-        calls.put("queue take", SimpleQueue.on(client, path).takeAsync(LIMIT));
-        calls.put("queue poll", SimpleQueue.on(client, path).pollAsync());
-        calls.put("work take", WorkQueue.on(client, path, QueueOrder.ARRIVAL).takeAsync(LIMIT));
+        calls.put("queue put", SimpleQueue.on(client, path, DataCodec.BYTES).putAsync(bytes("x")));
+        calls.put("queue take", SimpleQueue.on(client, path, DataCodec.BYTES).takeAsync(LIMIT));
+        calls.put("queue poll", SimpleQueue.on(client, path, DataCodec.BYTES).pollAsync());
+        calls.put("work take", WorkQueue.on(client, path, DataCodec.BYTES).takeAsync(LIMIT));
         calls.put(
                 "register",
                 ServiceDiscovery.on(client, path)

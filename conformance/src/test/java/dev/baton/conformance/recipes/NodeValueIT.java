@@ -41,8 +41,8 @@ class NodeValueIT extends RecipeSuite {
         assertThat(one.get()).isEmpty();
         List<CompletableFuture<Integer>> updates = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            updates.add(one.updateAsync(NodeValueIT::next));
-            updates.add(other.updateAsync(NodeValueIT::next));
+            updates.add(one.updateAndGetAsync(NodeValueIT::next));
+            updates.add(other.updateAndGetAsync(NodeValueIT::next));
         }
         List<Integer> results = new ArrayList<>();
         for (CompletableFuture<Integer> update : updates) {
@@ -82,7 +82,7 @@ class NodeValueIT extends RecipeSuite {
         NodeValue<String> value = NodeValue.on(client, path, DataCodec.UTF_8);
         value.set("0");
         link.hold(Direction.TO_CLIENT);
-        CompletableFuture<Integer> before = value.updateAsync(old -> "1").thenApply(Integer::valueOf);
+        CompletableFuture<Integer> before = value.updateAndGetAsync(old -> "1").thenApply(Integer::valueOf);
         CompletableFuture<Void> one = value.setAsync("one");
         CompletableFuture<Void> two = value.setAsync("two");
         link.heal();
@@ -157,7 +157,7 @@ class NodeValueIT extends RecipeSuite {
                 .isInstanceOf(MalformedValueException.class)
                 .hasMessageContaining(path)
                 .hasCauseInstanceOf(NumberFormatException.class);
-        assertThatThrownBy(() -> number.update(NodeValueIT::next)).isInstanceOf(MalformedValueException.class);
+        assertThatThrownBy(() -> number.updateAndGet(NodeValueIT::next)).isInstanceOf(MalformedValueException.class);
         assertThat(text.get()).contains("not a number");
         number.set(7);
         await().atMost(LIMIT).until(() -> values.equals(List.of(Optional.of(7))));
@@ -197,7 +197,7 @@ class NodeValueIT extends RecipeSuite {
 
         List<CompletableFuture<Integer>> steps = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
-            steps.add(ours.updateAsync(NodeValueIT::next));
+            steps.add(ours.updateAndGetAsync(NodeValueIT::next));
             VersionedValue<byte[]> now = theirs.getVersionedValue();
             while (!theirs.trySetValue(now, NUMBER.encode(NUMBER.decode(now.getValue()) + 1))) {
                 now = theirs.getVersionedValue();
@@ -215,7 +215,7 @@ class NodeValueIT extends RecipeSuite {
         DistributedAtomicValue theirs = new DistributedAtomicValue(curator(kind), path, new RetryNTimes(10, 10));
         NodeValue<Integer> ours = NodeValue.on(client(kind), path, NUMBER);
         assertThat(theirs.trySet(bytes("1")).succeeded()).isTrue();
-        assertThat(ours.update(NodeValueIT::next)).isEqualTo(2);
+        assertThat(ours.updateAndGet(NodeValueIT::next)).isEqualTo(2);
         assertThat(text(theirs.get().postValue())).isEqualTo("2");
     }
 }

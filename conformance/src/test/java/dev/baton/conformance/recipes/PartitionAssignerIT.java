@@ -72,7 +72,7 @@ class PartitionAssignerIT extends RecipeSuite {
         }
 
         @Override
-        public CompletionStage<Void> onRevoked(Partition partition, boolean lost) {
+        public CompletionStage<Void> onEnded(Partition partition, boolean lost) {
             return gate.thenRun(() -> board.end(id, partition));
         }
     }

@@ -1,12 +1,13 @@
 package dev.baton.conformance.recipes;
 
+import static dev.baton.conformance.recipes.ItemRanks.ranked;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.baton.client.DataCodec;
 import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.OnBackEnds;
 import dev.baton.recipes.queue.QueueFullException;
-import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
@@ -21,7 +22,7 @@ class QueueBoundIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(calm = true)
     void aSimpleQueueTakesSingleItemsUntilItIsFull(BackEnd kind) throws Exception {
-        SimpleQueue queue = closing(SimpleQueue.on(client(kind), path, ITEMS_MAX));
+        SimpleQueue<byte[]> queue = closing(SimpleQueue.on(client(kind), path, DataCodec.BYTES, ITEMS_MAX));
         for (int i = 0; i < ITEMS_MAX; i++) {
             queue.put(bytes("" + i));
         }
@@ -38,18 +39,22 @@ class QueueBoundIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(calm = true)
     void aWorkQueueTakesItemsUntilItIsFull(BackEnd kind) throws Exception {
-        WorkQueue queue = closing(WorkQueue.on(
-                client(kind), path, WorkQueueOptions.of(QueueOrder.PRIORITY).withItemsMax(ITEMS_MAX)));
-        get(queue.putAllAsync(List.of(bytes("0"), bytes("1"), bytes("2")), 1));
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(
+                client(kind),
+                path,
+                DataCodec.BYTES,
+                WorkQueueOptions.of(ItemRanks.BY_PRIORITY).withMaxItems(ITEMS_MAX)));
+        get(queue.putAllAsync(ranked(List.of(bytes("0"), bytes("1"), bytes("2")), 1)));
         for (int i = 3; i < ITEMS_MAX; i++) {
-            get(queue.putAsync(bytes("" + i), 1));
+            get(queue.putAsync(ranked(bytes("" + i), 1)));
         }
-        assertThatThrownBy(() -> get(queue.putAsync(bytes("more"), 1))).hasCauseInstanceOf(QueueFullException.class);
-        WorkItem item = queue.take(LIMIT);
-        assertThatThrownBy(() -> get(queue.putAllAsync(List.of(bytes("more")), 0)))
+        assertThatThrownBy(() -> get(queue.putAsync(ranked(bytes("more"), 1))))
+                .hasCauseInstanceOf(QueueFullException.class);
+        WorkItem<byte[]> item = queue.take(LIMIT);
+        assertThatThrownBy(() -> get(queue.putAllAsync(ranked(List.of(bytes("more")), 0))))
                 .hasCauseInstanceOf(QueueFullException.class);
         item.ack();
-        get(queue.putAsync(bytes("more"), 0));
+        get(queue.putAsync(ranked(bytes("more"), 0)));
         assertThat(get(queue.sizeAsync())).isEqualTo(ITEMS_MAX);
     }
 }

@@ -1,13 +1,16 @@
 package dev.baton.conformance.recipes;
 
+import static dev.baton.conformance.recipes.ItemRanks.ranked;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
+import dev.baton.client.DataCodec;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.ClientClosedException;
+import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.internal.ClientHooks;
@@ -15,10 +18,9 @@ import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.OnBackEnds;
 import dev.baton.data.WatcherType;
 import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.recipes.queue.ItemOutcomeUnknownException;
-import dev.baton.recipes.queue.QueueEmptyException;
 import dev.baton.recipes.queue.QueueFullException;
-import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
@@ -29,6 +31,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -43,10 +46,10 @@ class QueueConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(ensembles = true)
     void eachItemIsTakenOnceAndInOrder(BackEnd kind) throws Exception {
-        SimpleQueue producer = SimpleQueue.on(client(kind), path, 100);
-        SimpleQueue consumer = closing(SimpleQueue.on(client(kind), path));
+        SimpleQueue<byte[]> producer = SimpleQueue.on(client(kind), path, DataCodec.BYTES, 100);
+        SimpleQueue<byte[]> consumer = closing(SimpleQueue.on(client(kind), path, DataCodec.BYTES));
         CompletableFuture<byte[]> early = consumer.takeAsync(LIMIT);
-        assertThatThrownBy(() -> consumer.take(SHORT)).isInstanceOf(QueueEmptyException.class);
+        assertThatThrownBy(() -> consumer.take(SHORT)).isInstanceOf(DeadlineExceededException.class);
         assertThat(consumer.poll()).isEmpty();
         producer.put(bytes("0"));
         assertThat(text(get(early))).isEqualTo("0");
@@ -73,12 +76,12 @@ class QueueConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void theSequenceNumbersOfAQueueNeverRestart(BackEnd kind) throws Exception {
-        SimpleQueue queue = closing(SimpleQueue.on(client(kind), path));
+        SimpleQueue<byte[]> queue = closing(SimpleQueue.on(client(kind), path, DataCodec.BYTES));
         queue.put(bytes("one"));
         assertThat(get(client(kind).existsAsync(path)).orElseThrow().ephemeralOwner())
                 .isZero();
         assertThat(text(queue.take(LIMIT))).isEqualTo("one");
-        SimpleQueue other = closing(SimpleQueue.on(client(kind), path + "/several"));
+        SimpleQueue<byte[]> other = closing(SimpleQueue.on(client(kind), path + "/several", DataCodec.BYTES));
         get(other.putAllAsync(List.of(bytes("two"), bytes("three"))));
         assertThat(get(client(kind).existsAsync(path + "/several"))
                         .orElseThrow()
@@ -94,8 +97,8 @@ class QueueConformanceIT extends RecipeSuite {
     @OnBackEnds
     void consumersShareItemsWhileConnectionsBreak(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        SimpleQueue one = closing(SimpleQueue.on(client(link, LONG_SESSION), path));
-        SimpleQueue other = closing(SimpleQueue.on(client(kind), path));
+        SimpleQueue<byte[]> one = closing(SimpleQueue.on(client(link, LONG_SESSION), path, DataCodec.BYTES));
+        SimpleQueue<byte[]> other = closing(SimpleQueue.on(client(kind), path, DataCodec.BYTES));
         List<byte[]> items = new ArrayList<>();
         for (int i = 0; i < 120; i++) {
             items.add(bytes("" + i));
@@ -135,11 +138,11 @@ class QueueConformanceIT extends RecipeSuite {
     void takeSurvivesALostSessionAndEndsWithTheClient(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, BRIEF_SESSION);
-        SimpleQueue queue = closing(SimpleQueue.on(client, path));
+        SimpleQueue<byte[]> queue = closing(SimpleQueue.on(client, path, DataCodec.BYTES));
         CompletableFuture<byte[]> take = queue.takeAsync(LIMIT);
         awaitAnswer(client);
         loseSession(link, client);
-        SimpleQueue.on(observer(kind), path).put(bytes("late"));
+        SimpleQueue.on(observer(kind), path, DataCodec.BYTES).put(bytes("late"));
         assertThat(text(get(take))).isEqualTo("late");
         CompletableFuture<byte[]> atClose = queue.takeAsync(LIMIT);
         client.close();
@@ -151,11 +154,12 @@ class QueueConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void anItemThatCannotBeReadAtOnceIsTakenLater(BackEnd kind) throws Exception {
-        SimpleQueue.on(observer(kind), path).put(bytes("a"));
+        SimpleQueue.on(observer(kind), path, DataCodec.BYTES).put(bytes("a"));
         FaultProxy link = link(kind);
         ReplyBlackhole blackhole = new ReplyBlackhole(link, OpCode.GET_DATA, path + "/qn-0000000000");
         BatonClient client = client(link, BRIEF_SESSION, blackhole);
-        CompletableFuture<byte[]> take = closing(SimpleQueue.on(client, path)).takeAsync(LIMIT);
+        CompletableFuture<byte[]> take =
+                closing(SimpleQueue.on(client, path, DataCodec.BYTES)).takeAsync(LIMIT);
         get(blackhole.begun);
         loseSession(link, client);
         assertThat(text(get(take))).isEqualTo("a");
@@ -172,12 +176,12 @@ class QueueConformanceIT extends RecipeSuite {
         BatonClient client = closing(BatonClient.connect(ClientOptions.of(link.connectString())
                 .withSessionTimeout(LONG_SESSION)
                 .withOperationTimeout(Duration.ofSeconds(2))));
-        SimpleQueue queue = closing(SimpleQueue.on(client, path));
-        get(SimpleQueue.on(observer(kind), path).putAllAsync(List.of(bytes("a"), bytes("b"))));
+        SimpleQueue<byte[]> queue = closing(SimpleQueue.on(client, path, DataCodec.BYTES));
+        get(SimpleQueue.on(observer(kind), path, DataCodec.BYTES).putAllAsync(List.of(bytes("a"), bytes("b"))));
         assertThat(text(queue.take(LIMIT))).isEqualTo("a");
         awaitAnswer(client);
         cut(link, client);
-        assertThatThrownBy(() -> queue.take(SHORT)).isInstanceOf(QueueEmptyException.class);
+        assertThatThrownBy(() -> queue.take(SHORT)).isInstanceOf(DeadlineExceededException.class);
         link.heal();
         assertThat(text(queue.take(LIMIT))).isEqualTo("b");
     }
@@ -185,21 +189,21 @@ class QueueConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(ensembles = true)
     void anItemStaysUntilItIsAcknowledged(BackEnd kind) throws Exception {
-        WorkQueue producer = WorkQueue.on(client(kind), path, QueueOrder.ARRIVAL);
-        WorkQueue consumer = closing(WorkQueue.on(client(kind), path, QueueOrder.ARRIVAL));
-        WorkQueue other = closing(WorkQueue.on(client(kind), path, QueueOrder.ARRIVAL));
-        assertThatThrownBy(() -> consumer.take(SHORT)).isInstanceOf(QueueEmptyException.class);
+        WorkQueue<byte[]> producer = WorkQueue.on(client(kind), path, DataCodec.BYTES);
+        WorkQueue<byte[]> consumer = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES));
+        WorkQueue<byte[]> other = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES));
+        assertThatThrownBy(() -> consumer.take(SHORT)).isInstanceOf(DeadlineExceededException.class);
         get(producer.putAllAsync(List.of(bytes("a"), bytes("b"))));
-        WorkItem first = consumer.take(LIMIT);
-        WorkItem second = get(other.pollAsync()).orElseThrow();
-        assertThat(List.of(text(first.data()), text(second.data()))).containsExactly("a", "b");
+        WorkItem<byte[]> first = consumer.take(LIMIT);
+        WorkItem<byte[]> second = get(other.pollAsync()).orElseThrow();
+        assertThat(List.of(text(first.value()), text(second.value()))).containsExactly("a", "b");
         assertThat(get(other.pollAsync())).isEmpty();
         assertThat(first.isHeld()).isTrue();
         assertThat(get(producer.sizeAsync())).isEqualTo(2);
-        CompletableFuture<WorkItem> waiting = other.takeAsync(LIMIT);
+        CompletableFuture<WorkItem<byte[]>> waiting = other.takeAsync(LIMIT);
         get(first.releaseAsync());
-        WorkItem again = get(waiting);
-        assertThat(text(again.data())).isEqualTo("a");
+        WorkItem<byte[]> again = get(waiting);
+        assertThat(text(again.value())).isEqualTo("a");
         assertThat(again.fencingToken()).isGreaterThan(first.fencingToken());
         again.ack();
         second.ack();
@@ -213,13 +217,13 @@ class QueueConformanceIT extends RecipeSuite {
     void anotherConsumerGetsTheItemOfALostSession(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, BRIEF_SESSION);
-        WorkQueue.on(observer(kind), path, QueueOrder.ARRIVAL).put(bytes("precious"));
-        WorkItem first = WorkQueue.on(client, path, QueueOrder.ARRIVAL).take(LIMIT);
-        CompletableFuture<WorkItem> waiting =
-                closing(WorkQueue.on(client(kind), path, QueueOrder.ARRIVAL)).takeAsync(LIMIT);
+        WorkQueue.on(observer(kind), path, DataCodec.BYTES).put(bytes("precious"));
+        WorkItem<byte[]> first = WorkQueue.on(client, path, DataCodec.BYTES).take(LIMIT);
+        CompletableFuture<WorkItem<byte[]>> waiting =
+                closing(WorkQueue.on(client(kind), path, DataCodec.BYTES)).takeAsync(LIMIT);
         loseSession(link, client);
         assertThat(first.isHeld()).isFalse();
-        WorkItem second = get(waiting);
+        WorkItem<byte[]> second = get(waiting);
         assertThat(second.fencingToken()).isGreaterThan(first.fencingToken());
         assertThatThrownBy(first::ack).isInstanceOf(LockLostException.class);
         second.ack();
@@ -235,13 +239,14 @@ class QueueConformanceIT extends RecipeSuite {
         FaultProxy link = link(kind);
         BatonClient client = client(link, BRIEF_SESSION);
         BatonClient other = client(kind);
-        WorkQueue.on(other, path).put(bytes("precious"));
+        WorkQueue.on(other, path, DataCodec.BYTES).put(bytes("precious"));
         String result = other.create(path + "-result", bytes("")).path();
-        WorkItem first = WorkQueue.on(client, path).take(LIMIT);
+        WorkItem<byte[]> first = WorkQueue.on(client, path, DataCodec.BYTES).take(LIMIT);
         first.fence(client.transaction().setData(result, bytes("first"))).commit();
-        CompletableFuture<WorkItem> waiting = closing(WorkQueue.on(other, path)).takeAsync(LIMIT);
+        CompletableFuture<WorkItem<byte[]>> waiting =
+                closing(WorkQueue.on(other, path, DataCodec.BYTES)).takeAsync(LIMIT);
         loseSession(link, client);
-        WorkItem second = get(waiting);
+        WorkItem<byte[]> second = get(waiting);
         awaitAnswer(client);
         assertThatThrownBy(first::requireHeld).isInstanceOf(LockLostException.class);
         assertThat(first.remainingLease()).isZero();
@@ -259,17 +264,17 @@ class QueueConformanceIT extends RecipeSuite {
     void aWaitingCallOfTheSameProcessGetsTheItemOfALostSession(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, BRIEF_SESSION);
-        WorkQueue queue = closing(WorkQueue.on(client, path, QueueOrder.ARRIVAL));
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client, path, DataCodec.BYTES));
         queue.put(bytes("precious"));
-        WorkItem first = queue.take(LIMIT);
-        CompletableFuture<WorkItem> waiting = queue.takeAsync(LIMIT);
+        WorkItem<byte[]> first = queue.take(LIMIT);
+        CompletableFuture<WorkItem<byte[]>> waiting = queue.takeAsync(LIMIT);
         loseSession(link, client);
         link.heal();
         awaitChildren(kind, path + "-claims", 0);
         await().atMost(LIMIT).until(() -> client.state() == dev.baton.client.event.ConnectionState.CONNECTED);
         assertThat(get(queue.pollAsync())).isEmpty(); // the queue has listed the item while its consumer had it
         assertThatThrownBy(first::ack).isInstanceOf(LockLostException.class);
-        WorkItem second = get(waiting);
+        WorkItem<byte[]> second = get(waiting);
         assertThat(second.fencingToken()).isGreaterThan(first.fencingToken());
         second.ack();
     }
@@ -278,18 +283,18 @@ class QueueConformanceIT extends RecipeSuite {
     @OnBackEnds
     void eachItemIsProcessedWhileConnectionsBreak(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        WorkQueue queue = closing(WorkQueue.on(client(link, LONG_SESSION), path, QueueOrder.ARRIVAL));
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(link, LONG_SESSION), path, DataCodec.BYTES));
         List<byte[]> items = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             items.add(bytes("" + i));
         }
-        get(WorkQueue.on(observer(kind), path, QueueOrder.ARRIVAL).putAllAsync(items));
+        get(WorkQueue.on(observer(kind), path, DataCodec.BYTES).putAllAsync(items));
         Set<String> done = new TreeSet<>();
         for (int i = 0; i < 40; i++) {
             link.cutAfterBytes(Direction.TO_CLIENT, i * 13L);
-            WorkItem item = queue.take(LIMIT);
+            WorkItem<byte[]> item = queue.take(LIMIT);
             item.ack();
-            assertThat(done.add(text(item.data()))).isTrue();
+            assertThat(done.add(text(item.value()))).isTrue();
         }
         link.heal();
         assertThat(done).hasSize(40);
@@ -300,28 +305,28 @@ class QueueConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(calm = true)
     void prioritiesAndDelaysAreKept(BackEnd kind) throws Exception {
-        WorkQueue urgent = closing(WorkQueue.on(client(kind), path, QueueOrder.PRIORITY));
+        WorkQueue<byte[]> urgent = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES, ItemRanks.BY_PRIORITY));
         for (int priority : new int[] {3, -5, 1}) {
-            get(urgent.putAsync(bytes("" + priority), priority));
+            get(urgent.putAsync(ranked(bytes("" + priority), priority)));
         }
         for (String expected : List.of("-5", "1", "3")) {
-            WorkItem item = urgent.take(LIMIT);
-            assertThat(text(item.data())).isEqualTo(expected);
+            WorkItem<byte[]> item = urgent.take(LIMIT);
+            assertThat(text(item.value())).isEqualTo(expected);
             item.ack();
         }
-        assertThatThrownBy(() -> urgent.putAsync(bytes("x"))).isInstanceOf(IllegalArgumentException.class);
 
-        WorkQueue delayed = closing(WorkQueue.on(client(kind), path + "-delayed", QueueOrder.DELAY));
+        WorkQueue<byte[]> delayed =
+                closing(WorkQueue.on(client(kind), path + "-delayed", DataCodec.BYTES, ItemRanks.BY_DUE_TIME));
         Instant due = Instant.now().plusMillis(800);
-        get(delayed.putAsync(bytes("later"), due));
+        get(delayed.putAsync(ranked(bytes("later"), due)));
         assertThat(get(delayed.pollAsync())).isEmpty();
-        get(delayed.putAsync(bytes("now"), Instant.now().minusSeconds(1)));
-        WorkItem now = delayed.take(LIMIT);
-        assertThat(text(now.data())).isEqualTo("now");
+        get(delayed.putAsync(ranked(bytes("now"), Instant.now().minusSeconds(1))));
+        WorkItem<byte[]> now = delayed.take(LIMIT);
+        assertThat(text(now.value())).isEqualTo("now");
         now.ack();
-        WorkItem later = delayed.take(LIMIT);
+        WorkItem<byte[]> later = delayed.take(LIMIT);
         assertThat(Instant.now()).isAfterOrEqualTo(due);
-        assertThat(text(later.data())).isEqualTo("later");
+        assertThat(text(later.value())).isEqualTo("later");
     }
 
     /** The ensemble replaces the item in one transaction: no attempt is lost, and none is duplicated. */
@@ -329,20 +334,20 @@ class QueueConformanceIT extends RecipeSuite {
     @OnBackEnds
     void onlyTheHolderCanPostponeAnItemAndItReturnsWhenDue(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
-        WorkQueue queue = closing(WorkQueue.on(client, path, QueueOrder.DELAY));
-        get(queue.putAsync(bytes("first attempt"), Instant.now()));
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client, path, DataCodec.BYTES, ItemRanks.BY_DUE_TIME));
+        get(queue.putAsync(ranked(bytes("first attempt"), Instant.now())));
         Instant due = Instant.now().plusMillis(800);
-        WorkItem first = queue.take(LIMIT);
+        WorkItem<byte[]> first = queue.take(LIMIT);
         first.postpone(bytes("second attempt"), due);
         assertThat(first.isHeld()).isFalse();
         assertThat(get(queue.sizeAsync())).isEqualTo(1);
 
-        WorkItem second = queue.take(LIMIT);
+        WorkItem<byte[]> second = queue.take(LIMIT);
         assertThat(Instant.now()).isAfterOrEqualTo(due);
-        assertThat(text(second.data())).isEqualTo("second attempt");
+        assertThat(text(second.value())).isEqualTo("second attempt");
         get(client.deleteAsync(path + "-claims/" + second.id()));
         assertThatThrownBy(() -> second.postpone(bytes("third attempt"), due)).isInstanceOf(LockLostException.class);
-        assertThat(text(queue.take(LIMIT).data())).isEqualTo("second attempt");
+        assertThat(text(queue.take(LIMIT).value())).isEqualTo("second attempt");
         assertThat(get(queue.sizeAsync())).isEqualTo(1);
     }
 
@@ -350,22 +355,22 @@ class QueueConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void putAllWorksWithEachOrder(BackEnd kind) throws Exception {
-        WorkQueue urgent = closing(WorkQueue.on(client(kind), path, QueueOrder.PRIORITY));
-        List<String> idle = get(urgent.putAllAsync(List.of(bytes("c"), bytes("d")), 9));
-        List<String> pressing = get(urgent.putAllAsync(List.of(bytes("a"), bytes("b")), -9));
+        WorkQueue<byte[]> urgent = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES, ItemRanks.BY_PRIORITY));
+        List<String> idle = get(urgent.putAllAsync(ranked(List.of(bytes("c"), bytes("d")), 9)));
+        List<String> pressing = get(urgent.putAllAsync(ranked(List.of(bytes("a"), bytes("b")), -9)));
         List<String> ids = new ArrayList<>(pressing);
         ids.addAll(idle);
         for (int i = 0; i < 4; i++) {
-            WorkItem item = urgent.take(LIMIT);
-            assertThat(text(item.data())).isEqualTo("abcd".substring(i, i + 1));
+            WorkItem<byte[]> item = urgent.take(LIMIT);
+            assertThat(text(item.value())).isEqualTo("abcd".substring(i, i + 1));
             assertThat(item.id()).isEqualTo(ids.get(i));
             item.ack();
         }
-        assertThatThrownBy(() -> urgent.putAllAsync(List.of())).isInstanceOf(IllegalArgumentException.class);
 
-        WorkQueue delayed = closing(WorkQueue.on(client(kind), path + "-delayed", QueueOrder.DELAY));
-        get(delayed.putAllAsync(List.of(bytes("later")), Instant.now().plusSeconds(3_600)));
-        List<String> due = get(delayed.putAllAsync(List.of(bytes("1"), bytes("2")), Instant.now()));
+        WorkQueue<byte[]> delayed =
+                closing(WorkQueue.on(client(kind), path + "-delayed", DataCodec.BYTES, ItemRanks.BY_DUE_TIME));
+        get(delayed.putAllAsync(ranked(List.of(bytes("later")), Instant.now().plusSeconds(3_600))));
+        List<String> due = get(delayed.putAllAsync(ranked(List.of(bytes("1"), bytes("2")), Instant.now())));
         assertThat(List.of(delayed.take(LIMIT).id(), delayed.take(LIMIT).id())).isEqualTo(due);
         assertThat(get(delayed.pollAsync())).isEmpty();
     }
@@ -373,15 +378,15 @@ class QueueConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void anItemCanBeRemovedUntilAConsumerHasClaimedIt(BackEnd kind) throws Exception {
-        WorkQueue producer = WorkQueue.on(client(kind), path, QueueOrder.ARRIVAL);
+        WorkQueue<byte[]> producer = WorkQueue.on(client(kind), path, DataCodec.BYTES);
         String unwanted = producer.put(bytes("no client has taken from this queue yet"));
         assertThat(producer.remove(unwanted)).isTrue();
         assertThat(producer.remove(unwanted)).isFalse();
         assertThat(get(producer.sizeAsync())).isZero();
         String first = producer.put(bytes("a"));
         String second = producer.put(bytes("b"));
-        WorkQueue consumer = closing(WorkQueue.on(client(kind), path, QueueOrder.ARRIVAL));
-        WorkItem claimed = consumer.take(LIMIT);
+        WorkQueue<byte[]> consumer = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES));
+        WorkItem<byte[]> claimed = consumer.take(LIMIT);
         assertThat(claimed.id()).isEqualTo(first);
         assertThat(producer.remove(first)).isFalse();
         assertThat(claimed.isHeld()).isTrue();
@@ -400,8 +405,8 @@ class QueueConformanceIT extends RecipeSuite {
     @OnBackEnds
     void removeAndTakeExcludeEachOtherWhileConnectionsBreak(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        WorkQueue producer = WorkQueue.on(client(link, LONG_SESSION), path, QueueOrder.ARRIVAL);
-        WorkQueue consumer = closing(WorkQueue.on(client(kind), path, QueueOrder.ARRIVAL));
+        WorkQueue<byte[]> producer = WorkQueue.on(client(link, LONG_SESSION), path, DataCodec.BYTES);
+        WorkQueue<byte[]> consumer = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES));
         List<byte[]> items = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             items.add(bytes("" + i));
@@ -436,17 +441,17 @@ class QueueConformanceIT extends RecipeSuite {
     @OnBackEnds
     void anItemThatIsDueFirstIsTakenFirstWhenItIsPutLast(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
-        WorkQueue delayed = closing(WorkQueue.on(client, path, QueueOrder.DELAY));
-        CompletableFuture<WorkItem> take = delayed.takeAsync(LIMIT);
+        WorkQueue<byte[]> delayed = closing(WorkQueue.on(client, path, DataCodec.BYTES, ItemRanks.BY_DUE_TIME));
+        CompletableFuture<WorkItem<byte[]>> take = delayed.takeAsync(LIMIT);
         for (int minutes : new int[] {60, 45, 30}) {
-            get(delayed.putAsync(bytes("later"), Instant.now().plusSeconds(60L * minutes)));
+            get(delayed.putAsync(ranked(bytes("later"), Instant.now().plusSeconds(60L * minutes))));
             // this request follows the listings that the event has caused
             get(client.syncAsync(path));
             get(client.syncAsync(path));
         }
-        get(delayed.putAsync(bytes("now"), Instant.now()));
-        WorkItem now = take.get(20, TimeUnit.SECONDS);
-        assertThat(text(now.data())).isEqualTo("now");
+        get(delayed.putAsync(ranked(bytes("now"), Instant.now())));
+        WorkItem<byte[]> now = take.get(20, TimeUnit.SECONDS);
+        assertThat(text(now.value())).isEqualTo("now");
         now.ack();
     }
 
@@ -456,21 +461,21 @@ class QueueConformanceIT extends RecipeSuite {
     void aLostReplyToAClaimLeavesTheClaimOfAnotherQueueObjectAlone(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, LONG_SESSION);
-        WorkQueue one = closing(WorkQueue.on(client, path, QueueOrder.ARRIVAL));
-        WorkQueue sibling = closing(WorkQueue.on(client, path, QueueOrder.ARRIVAL));
+        WorkQueue<byte[]> one = closing(WorkQueue.on(client, path, DataCodec.BYTES));
+        WorkQueue<byte[]> sibling = closing(WorkQueue.on(client, path, DataCodec.BYTES));
         get(one.putAllAsync(List.of(bytes("a"), bytes("b"))));
-        WorkItem first = one.take(LIMIT); // it has also listed the second item, and will try to claim it
-        WorkItem second = sibling.take(LIMIT);
-        assertThat(List.of(text(first.data()), text(second.data()))).containsExactly("a", "b");
+        WorkItem<byte[]> first = one.take(LIMIT); // it has also listed the second item, and will try to claim it
+        WorkItem<byte[]> second = sibling.take(LIMIT);
+        assertThat(List.of(text(first.value()), text(second.value()))).containsExactly("a", "b");
         link.cutAfterBytes(Direction.TO_CLIENT, 0);
-        CompletableFuture<WorkItem> waiting = one.takeAsync(LIMIT);
+        CompletableFuture<WorkItem<byte[]>> waiting = one.takeAsync(LIMIT);
         await().atMost(LIMIT).until(() -> link.acceptedCount() > 1);
         get(client.syncAsync(path));
         assertThat(get(one.pollAsync())).isEmpty();
         assertThat(waiting).isNotDone();
         second.ack();
         get(first.releaseAsync());
-        assertThat(text(get(waiting).data())).isEqualTo("a");
+        assertThat(text(get(waiting).value())).isEqualTo("a");
     }
 
     /**
@@ -482,8 +487,9 @@ class QueueConformanceIT extends RecipeSuite {
     void anItemIsHeldOnlyWhileTheClientCanProveItsSession(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, BRIEF_SESSION);
-        WorkQueue.on(observer(kind), path, QueueOrder.ARRIVAL).put(bytes("precious"));
-        WorkItem item = closing(WorkQueue.on(client, path, QueueOrder.ARRIVAL)).take(LIMIT);
+        WorkQueue.on(observer(kind), path, DataCodec.BYTES).put(bytes("precious"));
+        WorkItem<byte[]> item =
+                closing(WorkQueue.on(client, path, DataCodec.BYTES)).take(LIMIT);
         long first = ClientHooks.leaseExpiryNanos(client);
         // the client renews the lease while it holds an item, although nothing else happens
         await().atMost(LIMIT).until(() -> ClientHooks.leaseExpiryNanos(client) - first > 0);
@@ -501,10 +507,10 @@ class QueueConformanceIT extends RecipeSuite {
     @OnBackEnds
     void aClosedQueueGivesNoItemsAndSendsNoRequests(BackEnd kind) throws Exception {
         BatonClient client = client(kind.connectString(), BRIEF_SESSION);
-        WorkQueue queue = WorkQueue.on(client, path, QueueOrder.ARRIVAL);
-        SimpleQueue simple = SimpleQueue.on(client, path + "-simple");
+        WorkQueue<byte[]> queue = WorkQueue.on(client, path, DataCodec.BYTES);
+        SimpleQueue<byte[]> simple = SimpleQueue.on(client, path + "-simple", DataCodec.BYTES);
         queue.put(bytes("a"));
-        WorkItem item = queue.take(LIMIT);
+        WorkItem<byte[]> item = queue.take(LIMIT);
         CompletableFuture<?> waiting = queue.takeAsync(LIMIT);
         CompletableFuture<?> waitingToo = simple.takeAsync(LIMIT);
         List<String> nodes = List.of(path, path + "-claims", path + "-simple");
@@ -527,5 +533,34 @@ class QueueConformanceIT extends RecipeSuite {
         await("end of the session's proofs")
                 .atMost(LIMIT)
                 .until(() -> ClientHooks.leaseExpiryNanos(client) - System.nanoTime() < 0);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void pollWaitsForAnItemUntilItsTimeout(BackEnd kind) throws Exception {
+        WorkQueue<String> work = closing(WorkQueue.on(client(kind), path + "/work", DataCodec.UTF_8));
+        SimpleQueue<String> simple = closing(SimpleQueue.on(client(kind), path + "/simple", DataCodec.UTF_8));
+        assertThat(work.poll(SHORT)).isEmpty();
+        assertThat(simple.poll(SHORT)).isEmpty();
+        CompletableFuture<Optional<WorkItem<String>>> claimed = work.pollAsync(LIMIT);
+        CompletableFuture<Optional<String>> removed = simple.pollAsync(LIMIT);
+        work.put("a");
+        simple.put("b");
+        assertThat(get(claimed).orElseThrow().values()).containsExactly("a");
+        assertThat(get(removed)).contains("b");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void anItemThatTheCodecRefusesCanBeAcknowledged(BackEnd kind) throws Exception {
+        DataCodec<Integer> numbers = DataCodec.of(number -> bytes("" + number), data -> Integer.valueOf(text(data)));
+        WorkQueue.on(client(kind), path, DataCodec.UTF_8).put("no number");
+        WorkQueue<Integer> queue = closing(WorkQueue.on(client(kind), path, numbers));
+        WorkItem<Integer> item = queue.take(LIMIT);
+        assertThatThrownBy(item::value)
+                .isInstanceOf(MalformedValueException.class)
+                .hasCauseInstanceOf(NumberFormatException.class);
+        item.ack();
+        assertThat(queue.size()).isZero();
     }
 }

@@ -124,23 +124,23 @@ class SemaphoreIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void aChangedLimitReachesWaiters(BackEnd kind) throws Exception {
-        DistributedSemaphore semaphore = DistributedSemaphore.withSharedLimit(client(kind), path, path + "-limit", 1);
-        DistributedSemaphore other = DistributedSemaphore.withSharedLimit(client(kind), path, path + "-limit", 1);
+        DistributedSemaphore semaphore = DistributedSemaphore.open(client(kind), path, path + "-limit", 1);
+        DistributedSemaphore other = DistributedSemaphore.open(client(kind), path, path + "-limit", 1);
         Permits first = semaphore.acquire(1, LIMIT);
         CompletableFuture<Permits> waiting = other.acquireAsync(1, LIMIT);
         awaitChildren(kind, path + "/leases", 2);
-        get(semaphore.setPermitsMaxAsync(2));
+        get(semaphore.setMaxPermitsAsync(2));
         Permits second = get(waiting);
-        await().atMost(LIMIT).until(() -> semaphore.permitsMax() == 2 && other.permitsMax() == 2);
-        get(other.setPermitsMaxAsync(0));
-        await().atMost(LIMIT).until(() -> semaphore.permitsMax() == 0);
+        await().atMost(LIMIT).until(() -> semaphore.maxPermits() == 2 && other.maxPermits() == 2);
+        get(other.setMaxPermitsAsync(0));
+        await().atMost(LIMIT).until(() -> semaphore.maxPermits() == 0);
         get(first.releaseAsync());
         get(second.releaseAsync());
         assertThat(semaphore.tryAcquire(1)).isEmpty();
-        get(other.setPermitsMaxAsync(1));
+        get(other.setMaxPermitsAsync(1));
         get(semaphore.acquireAsync(1, LIMIT)).release();
         assertThatThrownBy(
-                        () -> DistributedSemaphore.on(observer(kind), path, 1).setPermitsMaxAsync(2))
+                        () -> DistributedSemaphore.on(observer(kind), path, 1).setMaxPermitsAsync(2))
                 .isInstanceOf(IllegalStateException.class);
     }
 
@@ -155,14 +155,13 @@ class SemaphoreIT extends RecipeSuite {
                 limitPath,
                 new byte[] {0, 0, 0, 1},
                 CreateOptions.DEFAULT.withAcl(List.of(new Acl(Perms.ADMIN, AclId.ANYONE)))));
-        DistributedSemaphore semaphore =
-                closing(DistributedSemaphore.withSharedLimit(client(kind), path, limitPath, 3));
+        DistributedSemaphore semaphore = closing(DistributedSemaphore.open(client(kind), path, limitPath, 3));
         assertThatThrownBy(() -> semaphore.acquire(1, SOON))
                 .isInstanceOf(LockTimeoutException.class)
                 .hasMessageContaining(limitPath);
         get(client.setAclAsync(limitPath, Acl.OPEN));
         assertThat(semaphore.tryAcquire(1)).isEmpty();
-        assertThat(semaphore.permitsMax()).isOne();
+        assertThat(semaphore.maxPermits()).isOne();
         get(held.releaseAsync());
         get(semaphore.acquireAsync(1, LIMIT)).release();
     }
@@ -248,7 +247,7 @@ class SemaphoreIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(slow = true)
     void aClosedSemaphoreGrantsNothing(BackEnd kind) throws Exception {
-        DistributedSemaphore semaphore = DistributedSemaphore.withSharedLimit(client(kind), path, path + "-limit", 1);
+        DistributedSemaphore semaphore = DistributedSemaphore.open(client(kind), path, path + "-limit", 1);
         Permits held = semaphore.acquire(1, LIMIT);
         CompletableFuture<Permits> waiting = semaphore.acquireAsync(1, LIMIT);
         awaitChildren(kind, path + "/leases", 2);
@@ -264,7 +263,7 @@ class SemaphoreIT extends RecipeSuite {
     void closeReleasesTheTurnInTheQueue(BackEnd kind) throws Exception {
         Duration patience = Duration.ofMinutes(10);
         BatonClient client = client(kind);
-        DistributedSemaphore semaphore = DistributedSemaphore.withSharedLimit(client, path, path + "-limit", 1);
+        DistributedSemaphore semaphore = DistributedSemaphore.open(client, path, path + "-limit", 1);
         Permits held = semaphore.acquire(1, LIMIT);
         assertThat(get(client.checkWatchesAsync(path + "-limit", WatcherType.ANY)))
                 .isTrue();
@@ -272,8 +271,7 @@ class SemaphoreIT extends RecipeSuite {
         awaitChildren(kind, path + "/leases", 2);
         CompletableFuture<Permits> second = semaphore.acquireAsync(1, patience);
         awaitChildren(kind, path + "/locks", 2);
-        DistributedSemaphore others =
-                closing(DistributedSemaphore.withSharedLimit(client(kind), path, path + "-limit", 1));
+        DistributedSemaphore others = closing(DistributedSemaphore.open(client(kind), path, path + "-limit", 1));
         CompletableFuture<Permits> next = others.acquireAsync(1, patience);
         awaitChildren(kind, path + "/locks", 3);
         semaphore.close();
@@ -313,11 +311,11 @@ class SemaphoreIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void theLimitIsCuratorsSharedCount(BackEnd kind) throws Exception {
-        DistributedSemaphore semaphore = DistributedSemaphore.withSharedLimit(client(kind), path, path + "-limit", 1);
+        DistributedSemaphore semaphore = DistributedSemaphore.open(client(kind), path, path + "-limit", 1);
         try (SharedCount count = new SharedCount(curator(kind), path + "-limit", 5)) {
             count.start();
-            await().atMost(LIMIT).until(() -> semaphore.permitsMax() == 5);
-            get(semaphore.setPermitsMaxAsync(300));
+            await().atMost(LIMIT).until(() -> semaphore.maxPermits() == 5);
+            get(semaphore.setMaxPermitsAsync(300));
             await().atMost(LIMIT).until(() -> count.getCount() == 300);
         }
     }

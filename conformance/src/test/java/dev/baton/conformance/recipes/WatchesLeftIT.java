@@ -109,7 +109,7 @@ class WatchesLeftIT extends RecipeSuite {
         BatonClient client = client(link, LONG_SESSION);
         LeaderView present = LeaderView.open(client, path);
         LeaderView absent = LeaderView.open(client, path + "/absent");
-        DistributedSemaphore semaphore = DistributedSemaphore.withSharedLimit(client, path + "/s", path + "/limit", 2);
+        DistributedSemaphore semaphore = DistributedSemaphore.open(client, path + "/s", path + "/limit", 2);
         await("watches").atMost(LIMIT).until(() -> watched(kind, client) == 3);
 
         present.close();

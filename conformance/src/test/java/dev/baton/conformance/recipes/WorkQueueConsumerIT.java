@@ -1,14 +1,15 @@
 package dev.baton.conformance.recipes;
 
+import static dev.baton.conformance.recipes.ItemRanks.ranked;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.DataCodec;
 import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.OnBackEnds;
 import dev.baton.recipes.LockLostException;
-import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueConsumer;
@@ -38,7 +39,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(ensembles = true)
     void itemsAreProcessedConcurrentlyAndAcknowledged(BackEnd kind) throws Exception {
-        WorkQueue queue = closing(WorkQueue.on(client(kind), path));
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES));
         queue.putAll(items(40));
         Queue<String> processed = new ConcurrentLinkedQueue<>();
         CountDownLatch four = new CountDownLatch(4);
@@ -46,7 +47,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
             item.requireHeld();
             four.countDown();
             four.await(); // returns only if four handlers run at a time
-            processed.add(text(item.data()));
+            processed.add(text(item.value()));
         }));
         awaitChildren(kind, path, 0);
         assertThat(processed).hasSize(40).doesNotHaveDuplicates();
@@ -57,13 +58,13 @@ class WorkQueueConsumerIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void anItemThatFailsComesAgainAfterAPauseAndHoldsUpNoOther(BackEnd kind) throws Exception {
-        WorkQueue queue = closing(WorkQueue.on(client(kind), path));
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES));
         queue.put(bytes("poison"));
         queue.putAll(items(10));
         Queue<Instant> attempts = new ConcurrentLinkedQueue<>();
         AtomicInteger processed = new AtomicInteger();
         closing(queue.consume(1, item -> {
-            if (text(item.data()).equals("poison")) {
+            if (text(item.value()).equals("poison")) {
                 attempts.add(Instant.now());
                 if (attempts.size() < 3) {
                     throw new IllegalStateException("thrown by the test");
@@ -83,11 +84,11 @@ class WorkQueueConsumerIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void aHandlerCanPostponeItsItem(BackEnd kind) throws Exception {
-        WorkQueue queue = closing(WorkQueue.on(client(kind), path, QueueOrder.DELAY));
-        queue.put(bytes("first"), Instant.now());
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES, ItemRanks.BY_DUE_TIME));
+        queue.put(ranked(bytes("first"), Instant.now()));
         Queue<String> processed = new ConcurrentLinkedQueue<>();
         closing(queue.consume(1, item -> {
-            processed.add(text(item.data()));
+            processed.add(text(item.value()));
             if (processed.size() == 1) {
                 item.postpone(bytes("second"), Instant.now());
             }
@@ -100,14 +101,15 @@ class WorkQueueConsumerIT extends RecipeSuite {
     @OnBackEnds
     void noItemIsLostWhileConnectionsBreak(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        WorkQueue producer = WorkQueue.on(observer(kind), path);
+        WorkQueue<byte[]> producer = WorkQueue.on(observer(kind), path, DataCodec.BYTES);
         producer.putAll(items(40));
         Queue<String> processed = new ConcurrentLinkedQueue<>();
         AtomicInteger round = new AtomicInteger();
-        closing(closing(WorkQueue.on(client(link, LONG_SESSION), path)).consume(2, item -> {
-            processed.add(text(item.data()));
-            link.cutAfterBytes(Direction.TO_CLIENT, round.incrementAndGet() * 13L);
-        }));
+        closing(closing(WorkQueue.on(client(link, LONG_SESSION), path, DataCodec.BYTES))
+                .consume(2, item -> {
+                    processed.add(text(item.value()));
+                    link.cutAfterBytes(Direction.TO_CLIENT, round.incrementAndGet() * 13L);
+                }));
         awaitChildren(kind, path, 0);
         assertThat(processed).hasSize(40).doesNotHaveDuplicates();
     }
@@ -117,23 +119,23 @@ class WorkQueueConsumerIT extends RecipeSuite {
     void anotherConsumerGetsTheItemOfALostSessionAndTheFirstOneGoesOn(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, BRIEF_SESSION);
-        WorkQueue producer = WorkQueue.on(observer(kind), path);
+        WorkQueue<byte[]> producer = WorkQueue.on(observer(kind), path, DataCodec.BYTES);
         producer.put(bytes("precious"));
-        CompletableFuture<WorkItem> started = new CompletableFuture<>();
+        CompletableFuture<WorkItem<byte[]>> started = new CompletableFuture<>();
         CountDownLatch goOn = new CountDownLatch(1);
         Queue<String> here = new ConcurrentLinkedQueue<>();
-        closing(closing(WorkQueue.on(client, path)).consume(1, item -> {
+        closing(closing(WorkQueue.on(client, path, DataCodec.BYTES)).consume(1, item -> {
             started.complete(item);
             goOn.await();
-            here.add(text(item.data()));
+            here.add(text(item.value()));
         }));
-        WorkItem lost = get(started);
+        WorkItem<byte[]> lost = get(started);
         loseSession(link, client);
         assertThatThrownBy(lost::requireHeld).isInstanceOf(LockLostException.class);
 
         CompletableFuture<Long> token = new CompletableFuture<>();
-        WorkQueueConsumer other = closing(
-                closing(WorkQueue.on(client(kind), path)).consume(1, item -> token.complete(item.fencingToken())));
+        WorkQueueConsumer other = closing(closing(WorkQueue.on(client(kind), path, DataCodec.BYTES))
+                .consume(1, item -> token.complete(item.fencingToken())));
         assertThat(get(token)).isGreaterThan(lost.fencingToken());
         awaitChildren(kind, path, 0);
         other.close();
@@ -147,7 +149,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void closeWaitsForRunningHandlersAndTakesNoMoreItems(BackEnd kind) throws Exception {
-        WorkQueue queue = closing(WorkQueue.on(client(kind), path));
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES));
         queue.putAll(items(3));
         CompletableFuture<Void> started = new CompletableFuture<>();
         CountDownLatch goOn = new CountDownLatch(1);
@@ -168,7 +170,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void closeInterruptsAHandlerAfterTheTimeoutAndReleasesItsItem(BackEnd kind) throws Exception {
-        WorkQueue queue = closing(WorkQueue.on(client(kind), path));
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES));
         queue.put(bytes("long"));
         CompletableFuture<Void> started = new CompletableFuture<>();
         CompletableFuture<Void> interrupted = new CompletableFuture<>();
@@ -184,15 +186,15 @@ class WorkQueueConsumerIT extends RecipeSuite {
         get(started);
         consumer.close(Duration.ofMillis(100));
         get(interrupted);
-        WorkItem again = queue.take(LIMIT);
-        assertThat(text(again.data())).isEqualTo("long");
+        WorkItem<byte[]> again = queue.take(LIMIT);
+        assertThat(text(again.value())).isEqualTo("long");
         again.ack();
     }
 
     @ParameterizedTest
     @OnBackEnds
     void aConsumerEndsWithItsQueue(BackEnd kind) throws Exception {
-        WorkQueue queue = WorkQueue.on(client(kind), path);
+        WorkQueue<byte[]> queue = WorkQueue.on(client(kind), path, DataCodec.BYTES);
         WorkQueueConsumer consumer = queue.consume(3, item -> {});
         queue.close();
         await().atMost(LIMIT).until(() -> consumer.toString().contains("closed"));

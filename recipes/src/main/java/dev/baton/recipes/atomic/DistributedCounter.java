@@ -17,7 +17,7 @@ import java.util.function.LongUnaryOperator;
  *
  * <pre>{@code
  * DistributedCounter orders = DistributedCounter.on(client, "/counters/orders");
- * long number = orders.add(1);
+ * long number = orders.incrementAndGet();
  * }</pre>
  *
  * <p>The data are those of Curator's {@code DistributedAtomicLong} (eight bytes, big-endian), or of its
@@ -25,7 +25,7 @@ import java.util.function.LongUnaryOperator;
  * or has no data.
  *
  * <ul>
- *   <li><b>Guarantee:</b> a change that the client reports was made exactly once. The results of {@code add} are unique
+ *   <li><b>Guarantee:</b> a change that the client reports was made exactly once. The results of {@code addAndGet} are unique
  *       among all clients that only add positive numbers.
  *   <li><b>The connection breaks</b> before the reply: the client finds out whether the ensemble made the change, and
  *       otherwise repeats it. If another client has changed the number since, the call fails with
@@ -121,14 +121,25 @@ public final class DistributedCounter {
      * @return the new number
      * @throws ArithmeticException if the new number is too large or too small for the format
      */
-    public long add(long delta) throws InterruptedException {
-        return RecipeUtils.await(client(), () -> addAsync(delta));
+    public long addAndGet(long delta) throws InterruptedException {
+        return RecipeUtils.await(client(), () -> addAndGetAsync(delta));
     }
 
-    /** Does the same as {@link #add(long)} and returns a future. */
+    /** Does the same as {@link #addAndGet(long)} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<Long> addAsync(long delta) {
+    public CompletableFuture<Long> addAndGetAsync(long delta) {
         return change("add", number -> Math.addExact(number, delta));
+    }
+
+    /** Adds one to the number, as {@link #addAndGet} does, and returns the new number. */
+    public long incrementAndGet() throws InterruptedException {
+        return addAndGet(1);
+    }
+
+    /** Does the same as {@link #incrementAndGet} and returns a future. */
+    @CheckReturnValue
+    public CompletableFuture<Long> incrementAndGetAsync() {
+        return addAndGetAsync(1);
     }
 
     /** Replaces the number, whatever it is. */
@@ -153,13 +164,13 @@ public final class DistributedCounter {
      *     throws
      * @return the new number
      */
-    public long update(LongUnaryOperator function) throws InterruptedException {
-        return RecipeUtils.await(client(), () -> updateAsync(function));
+    public long updateAndGet(LongUnaryOperator function) throws InterruptedException {
+        return RecipeUtils.await(client(), () -> updateAndGetAsync(function));
     }
 
-    /** Does the same as {@link #update(LongUnaryOperator)} and returns a future. */
+    /** Does the same as {@link #updateAndGet(LongUnaryOperator)} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<Long> updateAsync(LongUnaryOperator function) {
+    public CompletableFuture<Long> updateAndGetAsync(LongUnaryOperator function) {
         return updater.callbacks()
                 .unwrappedResult(updater.changeByUser("update", edit(function), client().operationTimeout())
                         .thenApply(this::valueAfter));

@@ -110,7 +110,7 @@ public final class IdAllocator {
 
     private void reserve() {
         reserving = true;
-        counter.addAsync(blockSize)
+        counter.addAndGetAsync(blockSize)
                 .whenComplete((blockEnd, error) -> serial.execute(() -> {
                     reserving = false;
                     if (error == null) {

@@ -42,12 +42,12 @@ public final class ConfigStore {
 
     private final ConfigStateUpdater updater;
     private final Consumer<ConfigVersion> validator;
-    private final int historyMax;
+    private final int maxHistory;
 
-    private ConfigStore(ConfigStateUpdater updater, Consumer<ConfigVersion> validator, int historyMax) {
+    private ConfigStore(ConfigStateUpdater updater, Consumer<ConfigVersion> validator, int maxHistory) {
         this.updater = updater;
         this.validator = validator;
-        this.historyMax = historyMax;
+        this.maxHistory = maxHistory;
     }
 
     /** Returns the configuration at a path. Sends no request. */
@@ -57,16 +57,16 @@ public final class ConfigStore {
 
     /** Sets a validator. It must throw an exception for a version that must not be published. */
     public ConfigStore withValidator(Consumer<ConfigVersion> newValidator) {
-        return new ConfigStore(updater, newValidator, historyMax);
+        return new ConfigStore(updater, newValidator, maxHistory);
     }
 
     /**
      * Sets how many versions the history keeps, at least 1. Default 1,000. After a publication the store removes the
      * oldest versions, but never the active one or one that is being rolled out.
      */
-    public ConfigStore withHistoryMax(int newMax) {
+    public ConfigStore withMaxHistory(int newMax) {
         if (newMax < 1) {
-            throw new IllegalArgumentException("historyMax is " + newMax + "; it must be at least 1");
+            throw new IllegalArgumentException("maxHistory is " + newMax + "; it must be at least 1");
         }
         return new ConfigStore(updater, validator, newMax);
     }
@@ -176,7 +176,7 @@ public final class ConfigStore {
         // each write can take as long as a step, so that a short outage does not leave the version staged
         ConfigStateUpdater patient =
                 new ConfigStateUpdater(updater.client().withTimeout(plan.stepTimeout()), updater.path());
-        ConfigStore steps = new ConfigStore(patient, validator, historyMax);
+        ConfigStore steps = new ConfigStore(patient, validator, maxHistory);
         return updater.callbacks()
                 .unwrappedResult(steps.stageAsync(update, plan.audiences().get(0))
                         .thenCompose(version -> RolloutDriver.start(steps, updater, version, plan)));
@@ -349,8 +349,8 @@ public final class ConfigStore {
     /** Removes old versions after a publication. The caller does not wait for that. */
     private CompletableFuture<ConfigVersion> prunedAfter(CompletableFuture<ConfigVersion> publication) {
         publication.thenAccept(version -> {
-            if (version.number() > historyMax) {
-                updater.history().prune(historyMax, updater);
+            if (version.number() > maxHistory) {
+                updater.history().prune(maxHistory, updater);
             }
         });
         return updater.callbacks().result(publication);

@@ -50,7 +50,7 @@ final class InstanceJson {
 
         private ServiceInstance merged(ServiceInstance before, ServiceInstance after) {
             return instance.with(draft -> {
-                draft.address = changed(ServiceInstance::address, before, after);
+                draft.address = changed(ServiceInstance::host, before, after);
                 draft.port = changed(ServiceInstance::port, before, after);
                 draft.sslPort = changed(ServiceInstance::sslPort, before, after);
                 draft.payload = changed(ServiceInstance::payload, before, after);
@@ -80,7 +80,7 @@ final class InstanceJson {
             out.writeStartObject();
             out.writeStringField("name", instance.name());
             out.writeStringField("id", instance.id());
-            out.writeStringField("address", instance.address());
+            out.writeStringField("address", instance.host());
             writeNumber(out, "port", instance.port());
             writeNumber(out, "sslPort", instance.sslPort());
             writeJson(out, "payload", instance.payload());

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * ensemble.
  *
  * <pre>{@code
- * LoadBalancer payments = LoadBalancer.of(view, LoadBalancingPolicy.powerOfTwoChoices());
+ * LoadBalancer payments = discovery.loadBalancer("payments");
  * String reply = payments.call(instance -> http.get(instance.uri()));
  * }</pre>
  *
@@ -34,12 +34,13 @@ import org.jspecify.annotations.Nullable;
  * ejects instances that fail again and again, see {@link OutlierOptions}, and at once an instance that accepts no
  * connection. If too many instances would be missing, it uses those whose ejection ends first.
  */
-public final class LoadBalancer {
+public final class LoadBalancer implements AutoCloseable {
     private final Supplier<List<ServiceInstance>> source;
     private final LoadBalancingPolicy policy;
     private final OutlierOptions outliers;
     private final LongSupplier clock;
     private final Supplier<NoInstanceException> noInstance;
+    private final Runnable closeView;
 
     // guarded by this
     private final Map<String, CallStats> statistics = new HashMap<>();
@@ -51,20 +52,28 @@ public final class LoadBalancer {
             LoadBalancingPolicy policy,
             OutlierOptions outliers,
             LongSupplier clock,
-            Supplier<NoInstanceException> noInstance) {
+            Supplier<NoInstanceException> noInstance,
+            Runnable closeView) {
         this.source = source;
         this.policy = policy;
         this.outliers = outliers;
         this.clock = clock;
         this.noInstance = noInstance;
+        this.closeView = closeView;
     }
 
-    /** Returns a balancer for the instances of a view, with {@link OutlierOptions#DEFAULT}. */
-    public static LoadBalancer of(ServiceView view, LoadBalancingPolicy policy) {
-        return of(view, policy, OutlierOptions.DEFAULT);
+    /** Returns a balancer that closes its view. */
+    static LoadBalancer owning(ServiceView view, LoadBalancingPolicy policy) {
+        return new LoadBalancer(
+                () -> view.snapshot().up(),
+                policy,
+                OutlierOptions.DEFAULT,
+                System::nanoTime,
+                view::noInstance,
+                view::close);
     }
 
-    /** Returns a balancer for the instances of a view. */
+    /** Returns a balancer for the instances of a view, which several balancers can share. You close the view. */
     public static LoadBalancer of(ServiceView view, LoadBalancingPolicy policy, OutlierOptions outliers) {
         return of(view, policy, outliers, instance -> true);
     }
@@ -78,7 +87,12 @@ public final class LoadBalancer {
     public static LoadBalancer of(
             ServiceView view, LoadBalancingPolicy policy, OutlierOptions outliers, Predicate<ServiceInstance> filter) {
         return new LoadBalancer(
-                () -> filtered(view.snapshot().up(), filter), policy, outliers, System::nanoTime, view::noInstance);
+                () -> filtered(view.snapshot().up(), filter),
+                policy,
+                outliers,
+                System::nanoTime,
+                view::noInstance,
+                () -> {});
     }
 
     static List<ServiceInstance> filtered(List<ServiceInstance> up, Predicate<ServiceInstance> filter) {
@@ -141,6 +155,17 @@ public final class LoadBalancer {
     }
 
     private synchronized Call begin() {
+        ServiceInstance chosen = choose();
+        statsOf(chosen.id()).begin();
+        return new Call(chosen, clock.getAsLong());
+    }
+
+    /**
+     * Chooses an instance. Unlike with {@link #call}, the balancer does not learn whether the instance fails.
+     *
+     * @throws NoInstanceException if no instance is available
+     */
+    public synchronized ServiceInstance choose() {
         List<ServiceInstance> up = source.get();
         if (up.isEmpty()) {
             throw RecipeUtils.withStackTrace(noInstance.get());
@@ -159,9 +184,7 @@ public final class LoadBalancer {
                 candidates.add(new LoadBalancingCandidate(instance, stats.inFlight(), stats.cost(fastestNanos, now)));
             }
         }
-        ServiceInstance chosen = policy.choose(candidates).instance();
-        statsOf(chosen.id()).begin();
-        return new Call(chosen, now);
+        return policy.choose(candidates).instance();
     }
 
     private synchronized void end(Call call, @Nullable Throwable error) {
@@ -198,6 +221,12 @@ public final class LoadBalancer {
         return ejected(source.get(), clock.getAsLong()).stream().sorted().toList();
     }
 
+    /** Closes the view of a balancer from {@link ServiceDiscovery#loadBalancer}. A view that you have passed stays open. */
+    @Override
+    public void close() {
+        closeView.run();
+    }
+
     private void ejectIfNecessary(CallStats stats, long now) {
         if (outliers.consecutiveFailures() == 0 || stats.consecutiveFailures() < outliers.consecutiveFailures()) {
             return;
@@ -224,7 +253,7 @@ public final class LoadBalancer {
     }
 
     private int ejectedMax(List<ServiceInstance> up) {
-        return Math.max(0, Math.min((int) (outliers.ejectedFractionMax() * up.size()), up.size() - 1));
+        return Math.max(0, Math.min((int) (outliers.maxEjectedFraction() * up.size()), up.size() - 1));
     }
 
     private CallStats statsOf(String id) {

@@ -17,10 +17,10 @@ public final class OutlierOptions {
     private final int consecutiveFailures;
     private final Duration baseEjectionTime;
     private final Duration ejectionTimeMax;
-    private final double ejectedFractionMax;
+    private final double maxEjectedFraction;
 
     private OutlierOptions(
-            int consecutiveFailures, Duration baseEjectionTime, Duration ejectionTimeMax, double ejectedFractionMax) {
+            int consecutiveFailures, Duration baseEjectionTime, Duration ejectionTimeMax, double maxEjectedFraction) {
         if (consecutiveFailures < 0) {
             throw new IllegalArgumentException(
                     "consecutiveFailures is " + consecutiveFailures + "; it must not be negative");
@@ -29,13 +29,13 @@ public final class OutlierOptions {
             throw new IllegalArgumentException("the ejection time is " + baseEjectionTime + " to " + ejectionTimeMax
                     + "; it must not be negative, and the second value must not be smaller");
         }
-        if (!(ejectedFractionMax >= 0 && ejectedFractionMax <= 1)) {
-            throw new IllegalArgumentException("ejectedFractionMax is " + ejectedFractionMax + "; it must be 0 to 1");
+        if (!(maxEjectedFraction >= 0 && maxEjectedFraction <= 1)) {
+            throw new IllegalArgumentException("maxEjectedFraction is " + maxEjectedFraction + "; it must be 0 to 1");
         }
         this.consecutiveFailures = consecutiveFailures;
         this.baseEjectionTime = baseEjectionTime;
         this.ejectionTimeMax = ejectionTimeMax;
-        this.ejectedFractionMax = ejectedFractionMax;
+        this.maxEjectedFraction = maxEjectedFraction;
     }
 
     /**
@@ -43,7 +43,7 @@ public final class OutlierOptions {
      * connection.
      */
     public OutlierOptions withConsecutiveFailures(int failures) {
-        return new OutlierOptions(failures, baseEjectionTime, ejectionTimeMax, ejectedFractionMax);
+        return new OutlierOptions(failures, baseEjectionTime, ejectionTimeMax, maxEjectedFraction);
     }
 
     /**
@@ -53,13 +53,13 @@ public final class OutlierOptions {
      * @param max the longest time
      */
     OutlierOptions withEjectionTime(Duration base, Duration max) {
-        return new OutlierOptions(consecutiveFailures, base, max, ejectedFractionMax);
+        return new OutlierOptions(consecutiveFailures, base, max, maxEjectedFraction);
     }
 
     /**
      * Sets the fraction of the instances that can be ejected at the same time, 0 to 1. One instance is never ejected.
      */
-    public OutlierOptions withEjectedFractionMax(double fraction) {
+    public OutlierOptions withMaxEjectedFraction(double fraction) {
         return new OutlierOptions(consecutiveFailures, baseEjectionTime, ejectionTimeMax, fraction);
     }
 
@@ -75,7 +75,7 @@ public final class OutlierOptions {
         return ejectionTimeMax;
     }
 
-    double ejectedFractionMax() {
-        return ejectedFractionMax;
+    double maxEjectedFraction() {
+        return maxEjectedFraction;
     }
 }

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A registry of services below a path, compatible with Curator's. Thread-safe; needs no {@code close}.
  *
- * <p>A service calls {@link #register} for itself and {@link #view} for each service that it calls. The other methods
+ * <p>A service calls {@link #register} for itself and {@link #loadBalancer} or {@link #view} for each service that it
+ * calls. The other methods
  * are for tools, and for services that do not run Baton. Each change ends after the
  * {@linkplain BatonClient#withTimeout timeout of the client}.
  */
@@ -97,6 +98,29 @@ public final class ServiceDiscovery {
     @CheckReturnValue
     public ServiceView view(String service, ServiceViewOptions options) {
         return new ServiceView(client, service, path(service), options);
+    }
+
+    /** Returns a balancer with {@link LoadBalancingPolicy#roundRobin()}, see {@link #loadBalancer(String, LoadBalancingPolicy)}. */
+    @CheckReturnValue
+    public LoadBalancer loadBalancer(String service) throws InterruptedException {
+        return loadBalancer(service, LoadBalancingPolicy.roundRobin());
+    }
+
+    /**
+     * Returns a balancer that follows a service until it is closed. The call waits until the client has read the
+     * instances, at most for the timeout of the client. After that time the balancer has no instance until the client
+     * has read them.
+     */
+    @CheckReturnValue
+    public LoadBalancer loadBalancer(String service, LoadBalancingPolicy policy) throws InterruptedException {
+        ServiceView view = view(service);
+        try {
+            boolean unused = view.awaitReady(client.operationTimeout());
+        } catch (InterruptedException | RuntimeException e) {
+            view.close();
+            throw e;
+        }
+        return LoadBalancer.owning(view, policy);
     }
 
     /**

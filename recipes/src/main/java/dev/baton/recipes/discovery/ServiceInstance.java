@@ -91,22 +91,22 @@ public final class ServiceInstance {
      *
      * @param name the name of the service
      * @param id unique within the service; it should stay the same when the process restarts
-     * @param address a host name or an IP address
+     * @param host a host name or an IP address
      * @param port the port without TLS
      */
-    public static ServiceInstance of(String name, String id, String address, int port) {
+    public static ServiceInstance of(String name, String id, String host, int port) {
         Draft draft = new Draft();
         draft.name = name;
         draft.id = id;
-        draft.address = address;
+        draft.address = host;
         draft.port = port;
         draft.registrationTimeMillis = System.currentTimeMillis();
         return draft.toInstance();
     }
 
     /** Does the same as {@link #of(String, String, String, int)}, with a random id. */
-    public static ServiceInstance of(String name, String address, int port) {
-        return of(name, UUID.randomUUID().toString(), address, port);
+    public static ServiceInstance of(String name, String host, int port) {
+        return of(name, UUID.randomUUID().toString(), host, port);
     }
 
     ServiceInstance with(Consumer<Draft> change) {
@@ -194,7 +194,7 @@ public final class ServiceInstance {
     }
 
     /** Returns the host name or IP address. */
-    public String address() {
+    public String host() {
         return address;
     }
 
@@ -262,13 +262,13 @@ public final class ServiceInstance {
         Integer secure = sslPort;
         Integer plain = port;
         if (secure != null) {
-            return URI.create("https://" + host() + ":" + secure);
+            return URI.create("https://" + hostInUri() + ":" + secure);
         }
-        return URI.create("http://" + host() + (plain == null ? "" : ":" + plain));
+        return URI.create("http://" + hostInUri() + (plain == null ? "" : ":" + plain));
     }
 
     /** Returns the address in the form that URIs need. */
-    String host() {
+    String hostInUri() {
         return address.indexOf(':') >= 0 && !address.startsWith("[") ? "[" + address + "]" : address;
     }
 

@@ -98,7 +98,7 @@ final class UriTemplate {
             case "scheme" -> instance.sslPort() == null ? "http" : "https";
             case "name" -> instance.name();
             case "id" -> instance.id();
-            case "address" -> instance.host();
+            case "address" -> instance.hostInUri();
             case "port" -> text(instance.port());
             case "ssl-port" -> text(instance.sslPort());
             case "registration-time-utc" -> String.valueOf(instance.registrationTimeMillis());

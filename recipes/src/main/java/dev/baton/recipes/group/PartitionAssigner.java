@@ -51,7 +51,7 @@ import org.slf4j.Logger;
  *   <li><b>The connection breaks:</b> partitions stay assigned, and {@link Partition#isHeld()} returns false until the
  *       reconnection.
  *   <li><b>The session is lost, or another client deletes a mutex's znode:</b> the assigner calls
- *       {@link PartitionListener#onRevoked} with {@code lost}. When the work has ended, the member claims its assigned
+ *       {@link PartitionListener#onEnded} with {@code lost}. When the work has ended, the member claims its assigned
  *       partitions again.
  *   <li><b>Another client deletes or overwrites the assignment:</b> members continue with the last valid one, and the
  *       leader writes it again.
@@ -308,7 +308,7 @@ public final class PartitionAssigner implements AutoCloseable {
 
     private CompletionStage<Void> endWork(Partition partition, boolean lost) {
         try {
-            return Objects.requireNonNull(listener.onRevoked(partition, lost));
+            return Objects.requireNonNull(listener.onEnded(partition, lost));
         } catch (Throwable e) {
             LOG.warn("a partition listener failed {}", partition, e);
             return CompletableFuture.completedFuture(null);

@@ -10,11 +10,11 @@ import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.node.SerialExecutor;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.internal.statemachine.StickyAssignment;
+import dev.baton.recipes.leader.EndReason;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.LeaderListener;
 import dev.baton.recipes.leader.LeaderOptions;
 import dev.baton.recipes.leader.Leadership;
-import dev.baton.recipes.leader.RevokedReason;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -77,7 +77,7 @@ final class PartitionAssignmentLeader implements LeaderListener {
     }
 
     @Override
-    public void onRevoked(Leadership ended, RevokedReason reason) {
+    public void onEnded(Leadership ended, EndReason reason) {
         serial.execute(() -> leadership = null);
     }
 

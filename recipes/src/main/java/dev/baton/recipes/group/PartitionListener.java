@@ -18,5 +18,5 @@ public interface PartitionListener {
      * @return completes, normally or not, when the work has ended. Until then this member neither releases the
      *     partition nor starts it again
      */
-    CompletionStage<Void> onRevoked(Partition partition, boolean lost);
+    CompletionStage<Void> onEnded(Partition partition, boolean lost);
 }

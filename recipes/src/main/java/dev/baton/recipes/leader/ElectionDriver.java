@@ -50,10 +50,10 @@ final class ElectionDriver {
     private record PendingEvent(
             Input input,
             @Nullable Run about,
-            @Nullable RevokedReason why,
+            @Nullable EndReason why,
             @Nullable HeldNode held,
             @Nullable Resignation resignation) {
-        PendingEvent(Input input, @Nullable Run about, @Nullable RevokedReason why, @Nullable HeldNode held) {
+        PendingEvent(Input input, @Nullable Run about, @Nullable EndReason why, @Nullable HeldNode held) {
             this(input, about, why, held, null);
         }
     }
@@ -143,7 +143,7 @@ final class ElectionDriver {
     }
 
     private void onHealthCheck(boolean healthy) {
-        post(new PendingEvent(healthy ? Input.HEALTHY : Input.UNHEALTHY, null, RevokedReason.UNHEALTHY, null));
+        post(new PendingEvent(healthy ? Input.HEALTHY : Input.UNHEALTHY, null, EndReason.UNHEALTHY, null));
     }
 
     ListenerRegistration addListener(LeaderListener listener) {
@@ -178,7 +178,7 @@ final class ElectionDriver {
     }
 
     /** Ends the given leadership, unless it is over. */
-    void resign(Leadership from, Duration cooldown, RevokedReason reason) {
+    void resign(Leadership from, Duration cooldown, EndReason reason) {
         Resignation resignation = new Resignation(from, System.nanoTime() + RecipeTimer.boundedNanos(cooldown));
         post(new PendingEvent(Input.RESIGN, null, reason, null, resignation));
     }
@@ -187,7 +187,7 @@ final class ElectionDriver {
     void resign(Duration cooldown) {
         Leadership last = lastLeadership;
         if (last != null) {
-            resign(last, cooldown, RevokedReason.RESIGNED);
+            resign(last, cooldown, EndReason.RESIGNED);
         }
     }
 
@@ -198,7 +198,7 @@ final class ElectionDriver {
     }
 
     void tell(Input input) {
-        post(new PendingEvent(input, null, input == Input.STOP ? RevokedReason.CLOSED : null, null));
+        post(new PendingEvent(input, null, input == Input.STOP ? EndReason.CLOSED : null, null));
     }
 
     private void post(PendingEvent event) {
@@ -245,8 +245,8 @@ final class ElectionDriver {
             admitted = event.held();
             // not before the admission: there would be no leadership to end
             admitted.revocation()
-                    .thenRun(() -> post(new PendingEvent(
-                            Input.REVOCATION_REQUESTED, event.about(), RevokedReason.PREEMPTED, null)));
+                    .thenRun(() -> post(
+                            new PendingEvent(Input.REVOCATION_REQUESTED, event.about(), EndReason.PREEMPTED, null)));
         }
         stopped |= event.input() == Input.STOP;
         machine.step(event.input(), outputs);
@@ -289,7 +289,7 @@ final class ElectionDriver {
         switch (output) {
             case CONTEND -> contend();
             case ANNOUNCE -> announce();
-            case REVOKE -> revoke(event.why() == null ? RevokedReason.CLOSED : event.why());
+            case END -> endLeadership(event.why() == null ? EndReason.CLOSED : event.why());
             case WITHDRAW -> withdraw();
             case PAUSE -> {
                 var unused = RecipeTimer.after(
@@ -330,7 +330,7 @@ final class ElectionDriver {
         @Override
         public void gaveUp(NotAdmittedReason reason, @Nullable Throwable cause) {
             if (reason == NotAdmittedReason.CLOSED) {
-                post(new PendingEvent(Input.STOP, own, RevokedReason.CLIENT_CLOSED, null));
+                post(new PendingEvent(Input.STOP, own, EndReason.CLIENT_CLOSED, null));
             } else if (reason == NotAdmittedReason.REFUSED && cause != null) {
                 refuse(own, cause);
             }
@@ -400,10 +400,10 @@ final class ElectionDriver {
         }
     }
 
-    private void revoke(RevokedReason reason) {
+    private void endLeadership(EndReason reason) {
         Leadership ended = leadership;
         if (ended == null) {
-            throw new IllegalStateException("nothing to revoke: " + this);
+            throw new IllegalStateException("no leadership to end: " + this);
         }
         nextLeadership = new CompletableFuture<>();
         leadership = null;
@@ -411,9 +411,9 @@ final class ElectionDriver {
         if (reason.isLoss()) {
             LOG.warn("the leadership is lost reason={} path={} id={} {}", reason, path, options.id(), ended);
         } else {
-            LOG.info("revoked reason={} path={} id={} {}", reason, path, options.id(), ended);
+            LOG.info("the leadership has ended reason={} path={} id={} {}", reason, path, options.id(), ended);
         }
-        calls.publish(listener -> listener.onRevoked(ended, reason));
+        calls.publish(listener -> listener.onEnded(ended, reason));
         calls.deliver();
     }
 
@@ -441,14 +441,14 @@ final class ElectionDriver {
         }
     }
 
-    private static RevokedReason reasonOf(NodeLossReason loss) {
+    private static EndReason reasonOf(NodeLossReason loss) {
         return switch (loss) {
-            case SESSION_LOST -> RevokedReason.SESSION_LOST;
-            case NODE_DELETED -> RevokedReason.NODE_DELETED;
-            case NODE_REPLACED, UNVERIFIABLE -> RevokedReason.UNVERIFIABLE;
-            case CLIENT_CLOSED -> RevokedReason.CLIENT_CLOSED;
-            case REVOKED, EXPIRED -> RevokedReason.PREEMPTED;
-            case UNHEALTHY -> RevokedReason.UNHEALTHY;
+            case SESSION_LOST -> EndReason.SESSION_LOST;
+            case NODE_DELETED -> EndReason.NODE_DELETED;
+            case NODE_REPLACED, UNVERIFIABLE -> EndReason.UNVERIFIABLE;
+            case CLIENT_CLOSED -> EndReason.CLIENT_CLOSED;
+            case REVOKED, EXPIRED -> EndReason.PREEMPTED;
+            case UNHEALTHY -> EndReason.UNHEALTHY;
         };
     }
 

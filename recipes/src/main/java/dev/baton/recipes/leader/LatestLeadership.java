@@ -17,7 +17,7 @@ final class LatestLeadership implements LeaderListener {
     }
 
     @Override
-    public void onRevoked(Leadership leadership, RevokedReason reason) {
+    public void onEnded(Leadership leadership, EndReason reason) {
         current = null;
     }
 

@@ -138,9 +138,9 @@ public final class LeaderLatch implements AutoCloseable {
      * of a leadership. They must not block, see {@link LeaderListener}.
      *
      * @param onElected receives each leadership when it begins
-     * @param onRevoked receives the reason when a leadership ends
+     * @param onEnded receives the reason when a leadership ends
      */
-    public ListenerRegistration addListener(Consumer<Leadership> onElected, Consumer<RevokedReason> onRevoked) {
+    public ListenerRegistration addListener(Consumer<Leadership> onElected, Consumer<EndReason> onEnded) {
         return addListener(new LeaderListener() {
             @Override
             public void onElected(Leadership leadership) {
@@ -148,8 +148,8 @@ public final class LeaderLatch implements AutoCloseable {
             }
 
             @Override
-            public void onRevoked(Leadership leadership, RevokedReason reason) {
-                onRevoked.accept(reason);
+            public void onEnded(Leadership leadership, EndReason reason) {
+                onEnded.accept(reason);
             }
         });
     }
@@ -214,7 +214,7 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Asks the leader to end its leadership: a latch of Baton does so with {@link RevokedReason#PREEMPTED}. Curator's
+     * Asks the leader to end its leadership: a latch of Baton does so with {@link EndReason#PREEMPTED}. Curator's
      * clients ignore the request, and lose their id, because the request replaces the data of their znode.
      *
      * @return the leader that received the request, or empty if there is none

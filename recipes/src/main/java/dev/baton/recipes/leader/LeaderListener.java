@@ -12,7 +12,7 @@ public interface LeaderListener {
     void onElected(Leadership leadership);
 
     /** The leadership has ended, and the client removes its znode. The next one is a new {@link Leadership}. */
-    void onRevoked(Leadership leadership, RevokedReason reason);
+    void onEnded(Leadership leadership, EndReason reason);
 
     /**
      * The client can no longer prove the leadership: the connection broke, or the session lease is about to end. This

@@ -49,7 +49,7 @@ final class LeaderTaskRunner implements LeaderListener {
     }
 
     @Override
-    public void onRevoked(Leadership leadership, RevokedReason reason) {
+    public void onEnded(Leadership leadership, EndReason reason) {
         if (run != null) {
             run.watchdog.stop();
             run.stop();
@@ -68,7 +68,7 @@ final class LeaderTaskRunner implements LeaderListener {
         private final LeaseWatchdog watchdog;
 
         /** Why the leadership ends, unless it has ended before the task returns. */
-        private volatile RevokedReason reason = RevokedReason.RESIGNED;
+        private volatile EndReason reason = EndReason.RESIGNED;
 
         // guarded by this
         private Phase phase = Phase.WAITING;
@@ -99,7 +99,7 @@ final class LeaderTaskRunner implements LeaderListener {
             }
             Duration pause = Duration.ZERO;
             try {
-                if (!leadership.revoked().isDone()) {
+                if (!leadership.ended().isDone()) {
                     task.lead(leadership);
                 }
             } catch (InterruptedException e) {
@@ -128,7 +128,7 @@ final class LeaderTaskRunner implements LeaderListener {
         }
 
         private void leaseExpiring() {
-            reason = RevokedReason.LEASE_EXPIRING;
+            reason = EndReason.LEASE_EXPIRING;
             stop();
         }
 

@@ -16,14 +16,14 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The period in which this process leads, from the election to the revocation. {@link FencedLease} describes how it
+ * The period in which this process leads, from the election to its end. {@link FencedLease} describes how it
  * protects shared data. Thread-safe.
  */
 public final class Leadership implements FencedLease {
     private static final Duration PUBLISH_LIMIT = Duration.ofMinutes(1);
 
     private final HeldNode held;
-    private final CompletableFuture<RevokedReason> revoked = new CompletableFuture<>();
+    private final CompletableFuture<EndReason> ended = new CompletableFuture<>();
     private final CompletableFuture<Void> taskReturned = new CompletableFuture<>();
     private final CompletableFuture<Void> nodeRemovable = new CompletableFuture<>();
 
@@ -59,7 +59,7 @@ public final class Leadership implements FencedLease {
 
     @Override
     public boolean isHeld() {
-        return !revoked.isDone() && held.isProven();
+        return !ended.isDone() && held.isProven();
     }
 
     @Override
@@ -71,16 +71,16 @@ public final class Leadership implements FencedLease {
 
     @Override
     public Duration remainingLease() {
-        return revoked.isDone() ? Duration.ZERO : Duration.ofNanos(held.remainingNanos());
+        return ended.isDone() ? Duration.ZERO : Duration.ofNanos(held.remainingNanos());
     }
 
     /**
      * Returns a future that completes with the reason when the leadership ends, before
-     * {@link LeaderListener#onRevoked}.
+     * {@link LeaderListener#onEnded}.
      */
     @CheckReturnValue
-    public CompletableFuture<RevokedReason> revoked() {
-        return held.callbacks().result(revoked.copy());
+    public CompletableFuture<EndReason> ended() {
+        return held.callbacks().result(ended.copy());
     }
 
     @Override
@@ -122,7 +122,7 @@ public final class Leadership implements FencedLease {
 
     private CompletableFuture<LeaderMetadata> tryPublished() {
         LeaderMetadata newest = Objects.requireNonNull(metadata);
-        if (revoked.isDone()) {
+        if (ended.isDone()) {
             return CompletableFuture.failedFuture(notLeading());
         }
         String election = ZnodePath.parent(held.path());
@@ -143,8 +143,8 @@ public final class Leadership implements FencedLease {
                 held.state().toString());
     }
 
-    void end(RevokedReason reason) {
-        revoked.complete(reason);
+    void end(EndReason reason) {
+        ended.complete(reason);
     }
 
     /** Reports that the leader's task has returned, or will not start. */

@@ -53,34 +53,34 @@ public final class CohortLock implements FencedLock {
     /** A waiting member. @param lock the shared lock with the trace of this member */
     private record Member(CompletableFuture<LockHandle> result, FencedLock lock) {}
 
-    private CohortLock(FencedLock lock, int handOversMax, Duration handOverTime) {
+    private CohortLock(FencedLock lock, int maxHandOvers, Duration handOverTime) {
         this.lock = lock;
         this.handOverNanos = RecipeTimer.boundedNanos(handOverTime);
-        this.machine = new CohortMachine(handOversMax);
+        this.machine = new CohortMachine(maxHandOvers);
         inbox.subscribe(Runnable::run);
     }
 
     /**
      * Returns a lock that shares another one among the threads of this process.
      *
-     * @param handOversMax how often the process passes the lock on before it releases it; at least 1
+     * @param maxHandOvers how often the process passes the lock on before it releases it; at least 1
      */
-    public static CohortLock of(FencedLock lock, int handOversMax) {
-        return of(lock, handOversMax, PROCESS_TIMEOUT);
+    public static CohortLock of(FencedLock lock, int maxHandOvers) {
+        return of(lock, maxHandOvers, PROCESS_TIMEOUT);
     }
 
     /**
      * Returns a lock that shares another one among the threads of this process, with a limit in time.
      *
-     * @param handOversMax how often the process passes the lock on before it releases it; at least 1
+     * @param maxHandOvers how often the process passes the lock on before it releases it; at least 1
      * @param handOverTime how long after its acquisition the process passes the lock on; positive. The last holder
      *     keeps it until it releases it
      */
-    public static CohortLock of(FencedLock lock, int handOversMax, Duration handOverTime) {
-        if (handOversMax < 1) {
-            throw new IllegalArgumentException("handOversMax is " + handOversMax + "; it must be at least 1");
+    public static CohortLock of(FencedLock lock, int maxHandOvers, Duration handOverTime) {
+        if (maxHandOvers < 1) {
+            throw new IllegalArgumentException("maxHandOvers is " + maxHandOvers + "; it must be at least 1");
         }
-        return new CohortLock(lock, handOversMax, RecipeUtils.positive(handOverTime));
+        return new CohortLock(lock, maxHandOvers, RecipeUtils.positive(handOverTime));
     }
 
     /** Returns the shared lock. */

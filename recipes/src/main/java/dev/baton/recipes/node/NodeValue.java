@@ -30,7 +30,7 @@ import org.slf4j.Logger;
  *
  * <ul>
  *   <li><b>Guarantee:</b> a change that the client reports was made exactly once. No other change comes between the
- *       read and the write of {@link #update} and {@link #compareAndSet}.
+ *       read and the write of {@link #updateAndGet} and {@link #compareAndSet}.
  *   <li><b>The connection breaks</b> before the reply: the client finds out whether the ensemble made the change, and
  *       otherwise repeats it. If another client has changed the znode since, the call fails with
  *       {@link dev.baton.client.error.OutcomeUnknownException}.
@@ -135,13 +135,13 @@ public final class NodeValue<T> {
      *     on a separate thread. The call fails with what the function throws
      * @return the new value
      */
-    public T update(Function<Optional<T>, T> function) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> updateAsync(function));
+    public T updateAndGet(Function<Optional<T>, T> function) throws InterruptedException {
+        return RecipeUtils.await(updater.client(), () -> updateAndGetAsync(function));
     }
 
-    /** Does the same as {@link #update(Function)} and returns a future. */
+    /** Does the same as {@link #updateAndGet(Function)} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<T> updateAsync(Function<Optional<T>, T> function) {
+    public CompletableFuture<T> updateAndGetAsync(Function<Optional<T>, T> function) {
         return updater.callbacks()
                 .unwrappedResult(updater.changeByUser(
                                 "update",

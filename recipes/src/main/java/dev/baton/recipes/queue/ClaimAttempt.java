@@ -9,7 +9,6 @@ import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.Stat;
-import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
@@ -17,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -26,19 +26,17 @@ import org.slf4j.Logger;
  * One call of {@link WorkQueue#take} or {@link WorkQueue#poll}: tries to claim the items that the reader offers, until
  * it has one.
  */
-final class ClaimAttempt implements QueueReader.Taker {
+final class ClaimAttempt<T> implements QueueReader.Taker {
     private static final Logger LOG = SafeLogger.of(ClaimAttempt.class);
     private static final Duration LOOKUP_TIMEOUT = Duration.ofMinutes(5);
 
+    private final WorkQueue<T> queue;
     private final BatonClient client;
-    private final Callbacks callbacks;
     private final String path;
     private final String claimPath;
-    private final QueueOrder order;
     private final QueueReader reader;
-    private final LeaseRenewer leaseRenewer;
     private final boolean waits;
-    private final CompletableFuture<WorkItem> result = new CompletableFuture<>();
+    private final CompletableFuture<Optional<WorkItem<T>>> result = new CompletableFuture<>();
 
     /** Distinguishes the claims of this call from other claims of the same session. */
     private final String id = UUID.randomUUID().toString();
@@ -46,29 +44,18 @@ final class ClaimAttempt implements QueueReader.Taker {
     /**
      * Prepares an attempt.
      *
-     * @param waits whether the call waits for an item; otherwise it fails with {@link QueueEmptyException} if there is
-     *     none
+     * @param waits whether the call waits for an item; otherwise its result is empty if there is none
      */
-    ClaimAttempt(
-            BatonClient client,
-            Callbacks callbacks,
-            String path,
-            String claimPath,
-            QueueOrder order,
-            QueueReader reader,
-            LeaseRenewer leaseRenewer,
-            boolean waits) {
-        this.client = client;
-        this.callbacks = callbacks;
-        this.path = path;
-        this.claimPath = claimPath;
-        this.order = order;
-        this.reader = reader;
-        this.leaseRenewer = leaseRenewer;
+    ClaimAttempt(WorkQueue<T> queue, boolean waits) {
+        this.queue = queue;
+        this.client = queue.client;
+        this.path = queue.path;
+        this.claimPath = queue.claimPath;
+        this.reader = queue.reader;
         this.waits = waits;
     }
 
-    CompletableFuture<WorkItem> result() {
+    CompletableFuture<Optional<WorkItem<T>>> result() {
         return result;
     }
 
@@ -80,7 +67,7 @@ final class ClaimAttempt implements QueueReader.Taker {
     @Override
     public boolean endsWithoutItem() {
         if (!waits) {
-            fail(new QueueEmptyException(RecipeUtils.context("poll", path, client), Duration.ZERO, "no item is free"));
+            result.complete(Optional.empty());
         }
         return !waits;
     }
@@ -145,10 +132,9 @@ final class ClaimAttempt implements QueueReader.Taker {
         try {
             List<byte[]> data = ItemCodec.decode(bytes == null ? new byte[0] : bytes);
             if (!data.isEmpty()) {
-                WorkItem item = new WorkItem(
-                        client, callbacks, order, reader, leaseRenewer, ZnodePath.child(path, name), claim, data);
-                leaseRenewer.add(item);
-                if (!result.complete(item)) {
+                WorkItem<T> item = new WorkItem<>(queue, ZnodePath.child(path, name), claim, data);
+                queue.leaseRenewer.add(item);
+                if (!result.complete(Optional.of(item))) {
                     item.release();
                 }
                 return;

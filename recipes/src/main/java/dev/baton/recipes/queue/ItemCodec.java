@@ -1,5 +1,9 @@
 package dev.baton.recipes.queue;
 
+import dev.baton.client.DataCodec;
+import dev.baton.client.error.ErrorContext;
+import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.node.MalformedValueException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,6 +28,16 @@ final class ItemCodec {
                 .put(item)
                 .put(END)
                 .array();
+    }
+
+    /** Returns the value of an item. It runs the codec of the user, so the event loop must not call it. */
+    static <T> T valueOf(byte[] item, DataCodec<T> codec, ErrorContext context) {
+        try {
+            return codec.decode(item);
+        } catch (RuntimeException e) {
+            throw RecipeUtils.withStackTrace(
+                    new MalformedValueException(context, "the codec cannot decode " + item.length + " bytes", e));
+        }
     }
 
     /**

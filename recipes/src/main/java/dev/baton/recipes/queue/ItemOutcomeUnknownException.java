@@ -26,7 +26,7 @@ public final class ItemOutcomeUnknownException extends RecipeException {
         this.item = item;
     }
 
-    /** Returns the item. */
+    /** Returns the bytes of the item, for the codec of the queue. */
     public byte[] item() {
         return item;
     }

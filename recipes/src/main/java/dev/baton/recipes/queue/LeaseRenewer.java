@@ -17,7 +17,7 @@ final class LeaseRenewer {
     private final BatonClient client;
 
     // guarded by this
-    private final Set<WorkItem> items = new HashSet<>();
+    private final Set<WorkItem<?>> items = new HashSet<>();
     private boolean inUse;
     private boolean closed;
     private boolean ticking;
@@ -50,12 +50,12 @@ final class LeaseRenewer {
         inUse = false;
     }
 
-    synchronized void add(WorkItem item) {
+    synchronized void add(WorkItem<?> item) {
         items.add(item);
         tickUntilUnused();
     }
 
-    synchronized void remove(WorkItem item) {
+    synchronized void remove(WorkItem<?> item) {
         items.remove(item);
     }
 

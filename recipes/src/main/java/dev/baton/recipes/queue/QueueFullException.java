@@ -10,9 +10,9 @@ public final class QueueFullException extends RecipeException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    QueueFullException(ErrorContext context, int items, int itemsMax) {
+    QueueFullException(ErrorContext context, int items, int maxItems) {
         super(
-                "there are " + items + " items of at most " + itemsMax + "; wait for consumers, or raise the limit",
+                "there are " + items + " items of at most " + maxItems + "; wait for consumers, or raise the limit",
                 context,
                 Applied.NO,
                 null);

@@ -108,6 +108,18 @@ final class QueueReader {
         });
     }
 
+    /** Does the same after a sync and a new listing, which show all items that were put before this call. */
+    void nextAfterSync(Taker taker) {
+        client.syncAsync(path).whenComplete((synced, error) -> {
+            if (error != null) {
+                taker.fail(error);
+            } else {
+                refresh();
+                next(taker);
+            }
+        });
+    }
+
     /** Returns the known names that follow. Only for a taker that is in {@link Taker#offer}. */
     List<String> upcoming(int count) {
         return names.stream().limit(count).toList();

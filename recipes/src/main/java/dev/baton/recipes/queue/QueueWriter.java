@@ -22,7 +22,7 @@ final class QueueWriter {
 
     private final BatonClient client;
     private final String path;
-    private final int itemsMax;
+    private final int maxItems;
 
     // guarded by this
     private int putsUntilCheck;
@@ -30,10 +30,10 @@ final class QueueWriter {
     /** An item to add: the beginning of its name, and the data of its znode. */
     record Entry(String prefix, byte[] data) {}
 
-    QueueWriter(BatonClient client, String path, int itemsMax) {
+    QueueWriter(BatonClient client, String path, int maxItems) {
         this.client = client;
         this.path = path;
-        this.itemsMax = itemsMax;
+        this.maxItems = maxItems;
     }
 
     /** Adds an item and returns the name of its znode. */
@@ -124,14 +124,14 @@ final class QueueWriter {
         }
         // The server may lag behind and count items that consumers have removed.
         return size().thenCompose(
-                        size -> size + items > itemsMax ? confirmedSize() : CompletableFuture.completedFuture(size))
+                        size -> size + items > maxItems ? confirmedSize() : CompletableFuture.completedFuture(size))
                 .thenCompose(size -> {
-                    if (size + items > itemsMax) {
+                    if (size + items > maxItems) {
                         return CompletableFuture.failedFuture(
-                                new QueueFullException(RecipeUtils.context("put", path, client), size, itemsMax));
+                                new QueueFullException(RecipeUtils.context("put", path, client), size, maxItems));
                     }
                     synchronized (this) {
-                        putsUntilCheck = Math.min(PUTS_PER_CHECK_MAX, (itemsMax - size) / 4) - items;
+                        putsUntilCheck = Math.min(PUTS_PER_CHECK_MAX, (maxItems - size) / 4) - items;
                     }
                     return CompletableFuture.completedFuture(null);
                 });

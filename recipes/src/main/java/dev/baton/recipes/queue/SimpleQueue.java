@@ -2,13 +2,16 @@ package dev.baton.recipes.queue;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.DataCodec;
 import dev.baton.client.NodeData;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
+import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,16 +22,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A queue that removes an item when a client takes it. Thread-safe. If the client fails afterwards, the item is lost:
  * use a {@link WorkQueue} where that matters.
  *
  * <pre>{@code
- * SimpleQueue queue = SimpleQueue.on(client, "/queues/mails");
+ * SimpleQueue<String> queue = SimpleQueue.on(client, "/queues/mails", DataCodec.UTF_8);
  * queue.put(mail);
- * byte[] next = queue.take(Duration.ofSeconds(10));
+ * String next = queue.take(Duration.ofSeconds(10));
  * }</pre>
  *
  * <ul>
@@ -40,14 +42,17 @@ import org.jspecify.annotations.Nullable;
  *       To put the item again can duplicate it.
  *   <li><b>The timeout ends</b> during a removal: the call waits for the outcome. So it never reports an empty queue
  *       after it has removed an item. If the caller cancels the future at that moment, the item is lost.
+ *   <li><b>The codec fails:</b> the call fails with {@link MalformedValueException}, and the item is lost.
  *   <li><b>The limit</b> of items is approximate: concurrent calls of {@code put} can exceed it by their number.
  *   <li><b>The client is closed:</b> calls fail with {@link dev.baton.client.error.ClientClosedException}.
  * </ul>
  *
  * <p>Items are znodes {@code <path>/qn-<number>}, as in Curator's {@code SimpleDistributedQueue}. The client keeps the
  * listing between calls and reads the next items in advance. So {@code take} costs one round trip.
+ *
+ * @param <T> the type of the items
  */
-public final class SimpleQueue implements AutoCloseable {
+public final class SimpleQueue<T> implements AutoCloseable {
     static final String PREFIX = "qn-";
     static final int ITEMS_MAX_DEFAULT = 10_000;
     private static final int READ_AHEAD = 16;
@@ -55,6 +60,7 @@ public final class SimpleQueue implements AutoCloseable {
     private final BatonClient client;
     private final Callbacks callbacks;
     private final String path;
+    private final DataCodec<T> codec;
     private final QueueReader reader;
     private final QueueWriter writer;
 
@@ -63,32 +69,33 @@ public final class SimpleQueue implements AutoCloseable {
 
     private int readAheadListing;
 
-    private SimpleQueue(BatonClient client, String path, int itemsMax) {
+    private SimpleQueue(BatonClient client, String path, DataCodec<T> codec, int maxItems) {
         this.client = ClientHooks.onEventLoop(client);
         this.callbacks = Callbacks.of(client);
         this.path = path;
+        this.codec = codec;
         this.reader = new QueueReader(
                 this.client,
                 path,
                 null,
                 name -> name.startsWith(PREFIX),
                 Comparator.comparing((String name) -> name.substring(PREFIX.length())));
-        this.writer = new QueueWriter(this.client, path, itemsMax);
+        this.writer = new QueueWriter(this.client, path, maxItems);
     }
 
     /** Returns the queue at a path, with at most 10,000 items. Sends no request. */
     @CheckReturnValue
-    public static SimpleQueue on(BatonClient client, String path) {
-        return on(client, path, ITEMS_MAX_DEFAULT);
+    public static <T> SimpleQueue<T> on(BatonClient client, String path, DataCodec<T> codec) {
+        return on(client, path, codec, ITEMS_MAX_DEFAULT);
     }
 
     /** Returns the queue at a path, with a limit for the number of items. Sends no request. */
     @CheckReturnValue
-    public static SimpleQueue on(BatonClient client, String path, int itemsMax) {
-        if (itemsMax < 1) {
-            throw new IllegalArgumentException("itemsMax is " + itemsMax + "; it must be positive");
+    public static <T> SimpleQueue<T> on(BatonClient client, String path, DataCodec<T> codec, int maxItems) {
+        if (maxItems < 1) {
+            throw new IllegalArgumentException("maxItems is " + maxItems + "; it must be positive");
         }
-        return new SimpleQueue(client, RecipeUtils.path(path), itemsMax);
+        return new SimpleQueue<>(client, RecipeUtils.path(path), codec, maxItems);
     }
 
     /**
@@ -96,15 +103,15 @@ public final class SimpleQueue implements AutoCloseable {
      *
      * @throws QueueFullException if the queue has no room
      */
-    public void put(byte[] item) throws InterruptedException {
+    public void put(T item) throws InterruptedException {
         RecipeUtils.await(client, () -> putAsync(item));
     }
 
     /** Does the same as {@link #put} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<Void> putAsync(byte[] item) {
+    public CompletableFuture<Void> putAsync(T item) {
         return callbacks.unwrappedResult(
-                writer.put(new QueueWriter.Entry(PREFIX, item)).thenApply(name -> null));
+                writer.put(new QueueWriter.Entry(PREFIX, codec.encode(item))).thenApply(name -> null));
     }
 
     /**
@@ -113,69 +120,82 @@ public final class SimpleQueue implements AutoCloseable {
      *
      * @throws QueueFullException if the queue has no room for all items
      */
-    public void putAll(List<byte[]> items) throws InterruptedException {
+    public void putAll(List<T> items) throws InterruptedException {
         RecipeUtils.await(client, () -> putAllAsync(items));
     }
 
     /** Does the same as {@link #putAll} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<Void> putAllAsync(List<byte[]> items) {
+    public CompletableFuture<Void> putAllAsync(List<T> items) {
         List<QueueWriter.Entry> entries = new ArrayList<>(items.size());
-        items.forEach(item -> entries.add(new QueueWriter.Entry(PREFIX, item)));
+        items.forEach(item -> entries.add(new QueueWriter.Entry(PREFIX, codec.encode(item))));
         return callbacks.unwrappedResult(writer.putAll(entries).thenApply(names -> null));
     }
 
     /**
      * Removes and returns the first item, as soon as there is one.
      *
-     * @throws QueueEmptyException if there was no item until the timeout
+     * @throws DeadlineExceededException if there was no item until the timeout
      */
-    public byte[] take(Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client, () -> takeAsync(timeout));
+    public T take(Duration timeout) throws InterruptedException {
+        return poll(RecipeUtils.positive(timeout)).orElseThrow(() -> RecipeUtils.withStackTrace(noItem(timeout)));
     }
 
     /** Does the same as {@link #take} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<byte[]> takeAsync(Duration timeout) {
-        RecipeUtils.positive(timeout);
-        Take take = new Take(true);
-        reader.next(take);
-        RecipeUtils.onTimeout(take.result, timeout, () -> {
-            take.timeOut(new QueueEmptyException(
-                    RecipeUtils.context("take", path, client), timeout, RecipeUtils.describeState(client)));
-            reader.removeEnded();
-        });
-        return callbacks.result(take.result);
+    public CompletableFuture<T> takeAsync(Duration timeout) {
+        return RecipeUtils.mapped(
+                pollAsync(RecipeUtils.positive(timeout)), item -> item.orElseThrow(() -> noItem(timeout)), item -> {});
+    }
+
+    private DeadlineExceededException noItem(Duration timeout) {
+        return RecipeUtils.waitedTooLong("take", path, client, "no item", timeout);
     }
 
     /** Removes and returns the first item, if there is one now. */
-    public Optional<byte[]> poll() throws InterruptedException {
-        return RecipeUtils.await(client, this::pollAsync);
+    public Optional<T> poll() throws InterruptedException {
+        return poll(Duration.ZERO);
     }
 
-    /** Does the same as {@link #poll} and returns a future. */
+    /** Does the same as {@link #poll()} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<Optional<byte[]>> pollAsync() {
-        CompletableFuture<Optional<byte[]>> result = new CompletableFuture<>();
-        client.syncAsync(path).whenComplete((synced, syncError) -> {
-            if (syncError != null) {
-                result.completeExceptionally(syncError);
-                return;
-            }
-            Take take = new Take(false);
-            reader.refresh();
-            reader.next(take);
-            take.result.whenComplete((item, error) -> {
-                if (error == null) {
-                    result.complete(Optional.of(item));
-                } else if (error instanceof QueueEmptyException) {
-                    result.complete(Optional.empty());
-                } else {
-                    result.completeExceptionally(error);
-                }
-            });
+    public CompletableFuture<Optional<T>> pollAsync() {
+        return pollAsync(Duration.ZERO);
+    }
+
+    /**
+     * Removes and returns the first item, if there is one in time.
+     *
+     * @param timeout how long to wait at most; zero for the same as {@link #poll()}
+     */
+    public Optional<T> poll(Duration timeout) throws InterruptedException {
+        return RecipeUtils.await(client, () -> remove(timeout)).map(this::decode);
+    }
+
+    /** Does the same as {@link #poll(Duration)} and returns a future. */
+    @CheckReturnValue
+    public CompletableFuture<Optional<T>> pollAsync(Duration timeout) {
+        // the codec of the user runs on the callback thread
+        return RecipeUtils.mapped(callbacks.result(remove(timeout)), item -> item.map(this::decode), item -> {});
+    }
+
+    private CompletableFuture<Optional<byte[]>> remove(Duration timeout) {
+        Take take = new Take(!timeout.isZero());
+        if (timeout.isZero()) {
+            reader.nextAfterSync(take);
+            return take.result;
+        }
+        RecipeUtils.positive(timeout);
+        reader.next(take);
+        RecipeUtils.onTimeout(take.result, timeout, () -> {
+            take.timeOut();
+            reader.removeEnded();
         });
-        return callbacks.result(result);
+        return take.result;
+    }
+
+    private T decode(byte[] item) {
+        return ItemCodec.valueOf(item, codec, RecipeUtils.context("take", path, client));
     }
 
     private CompletableFuture<NodeData> read(String name) {
@@ -218,12 +238,12 @@ public final class SimpleQueue implements AutoCloseable {
 
     /** One call of {@link SimpleQueue#take} or {@link SimpleQueue#poll}. */
     private final class Take implements QueueReader.Taker {
-        final CompletableFuture<byte[]> result = new CompletableFuture<>();
+        final CompletableFuture<Optional<byte[]>> result = new CompletableFuture<>();
         private final boolean waits;
 
         // guarded by this
         private boolean deleting;
-        private @Nullable QueueEmptyException late;
+        private boolean late;
 
         Take(boolean waits) {
             this.waits = waits;
@@ -233,39 +253,38 @@ public final class SimpleQueue implements AutoCloseable {
          * Ends the call, unless it is removing an item. Then it waits for the outcome, because the item would be lost
          * otherwise.
          */
-        void timeOut(QueueEmptyException outcome) {
+        void timeOut() {
             synchronized (this) {
-                late = outcome;
+                late = true;
                 if (deleting) {
                     return;
                 }
             }
-            result.completeExceptionally(outcome);
+            result.complete(Optional.empty());
         }
 
         /** Returns whether this call may remove an item. After it has reported an empty queue, it may not. */
         private synchronized boolean mayDelete() {
-            deleting = late == null && !result.isDone();
+            deleting = !late && !result.isDone();
             return deleting;
         }
 
         /** Ends the call if its timeout has passed meanwhile. This call has not removed the item. */
         private void notRemoved() {
-            QueueEmptyException outcome;
+            boolean isLate;
             synchronized (this) {
                 deleting = false;
-                outcome = late;
+                isLate = late;
             }
-            if (outcome != null) {
-                result.completeExceptionally(outcome);
+            if (isLate) {
+                result.complete(Optional.empty());
             }
         }
 
         @Override
         public boolean endsWithoutItem() {
             if (!waits) {
-                result.completeExceptionally(new QueueEmptyException(
-                        RecipeUtils.context("poll", path, client), Duration.ZERO, "the queue is empty"));
+                result.complete(Optional.empty());
             }
             return !waits;
         }
@@ -322,7 +341,7 @@ public final class SimpleQueue implements AutoCloseable {
 
         private void taken(String name, byte[] item) {
             reader.removed(name);
-            result.complete(item);
+            result.complete(Optional.of(item));
         }
 
         /** Looks for an item after the reply of its removal was lost. If it exists, the call removes it again. */

@@ -12,8 +12,8 @@ import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
-import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,34 +25,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * An item of a {@link WorkQueue} that this client has claimed. Call {@link #ack()} when you have processed it. If you
  * release it, or if the session ends before, another consumer gets it. Thread-safe.
+ *
+ * @param <T> the type of the value
  */
-public final class WorkItem implements FencedLease, AutoCloseable {
+public final class WorkItem<T> implements FencedLease, AutoCloseable {
     private static final Duration ACK_TIMEOUT = Duration.ofSeconds(60);
 
+    private final WorkQueue<T> queue;
     private final BatonClient client;
-    private final Callbacks callbacks;
-    private final QueueOrder order;
-    private final QueueReader reader;
-    private final LeaseRenewer leaseRenewer;
     private final String path;
     private final ItemClaim claim;
     private final List<byte[]> data;
     private final AtomicBoolean ended = new AtomicBoolean();
 
-    WorkItem(
-            BatonClient client,
-            Callbacks callbacks,
-            QueueOrder order,
-            QueueReader reader,
-            LeaseRenewer leaseRenewer,
-            String path,
-            ItemClaim claim,
-            List<byte[]> data) {
-        this.client = client;
-        this.callbacks = callbacks;
-        this.order = order;
-        this.reader = reader;
-        this.leaseRenewer = leaseRenewer;
+    WorkItem(WorkQueue<T> queue, String path, ItemClaim claim, List<byte[]> data) {
+        this.queue = queue;
+        this.client = queue.client;
         this.path = path;
         this.claim = claim;
         this.data = List.copyOf(data);
@@ -64,16 +52,22 @@ public final class WorkItem implements FencedLease, AutoCloseable {
     }
 
     /**
-     * Returns the bytes that a client has put. If Curator's {@code putMulti} has put several as one item, these are the
-     * first ones.
+     * Decodes and returns the value that a client has put. If Curator's {@code putMulti} has put several as one item,
+     * this is the first one.
+     *
+     * @throws MalformedValueException if the codec fails; you can still acknowledge the item
      */
-    public byte[] data() {
-        return data.get(0);
+    public T value() {
+        return decode(data.get(0));
     }
 
-    /** Returns all byte arrays of the item: one, or several that Curator's {@code putMulti} has put as one item. */
-    public List<byte[]> allData() {
-        return data;
+    /** Returns all values of the item: one, or several that Curator's {@code putMulti} has put as one item. */
+    public List<T> values() {
+        return data.stream().map(this::decode).toList();
+    }
+
+    private T decode(byte[] bytes) {
+        return ItemCodec.valueOf(bytes, queue.codec, RecipeUtils.context("decode", path, client));
     }
 
     /** Returns the name of the item's znode, which is unique in the queue. */
@@ -134,7 +128,7 @@ public final class WorkItem implements FencedLease, AutoCloseable {
 
     private boolean end() {
         boolean first = ended.compareAndSet(false, true);
-        leaseRenewer.remove(this);
+        queue.leaseRenewer.remove(this);
         return first;
     }
 
@@ -150,30 +144,35 @@ public final class WorkItem implements FencedLease, AutoCloseable {
     /** Does the same as {@link #ack} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<Void> ackAsync() {
-        return callbacks.result(finish(client.transaction()));
+        return queue.callbacks.result(finish(client.transaction()));
     }
 
     /**
      * Replaces the item by a new one that consumers do not get before a time. The ensemble does both or neither. Only
-     * for queues with {@link QueueOrder#DELAY}.
+     * for queues with {@link QueueOrder#delay}.
      *
-     * @param newData the data of the new item, for example with the number of failures
+     * @param newValue the value of the new item, for example with the number of failures
+     * @param notBefore the due time; it replaces the one that the order computes
      * @throws LockLostException if this client does not hold the item any more; another consumer gets it
      */
-    public void postpone(byte[] newData, Instant notBefore) throws InterruptedException {
-        RecipeUtils.await(client, () -> postponeAsync(newData, notBefore));
+    public void postpone(T newValue, Instant notBefore) throws InterruptedException {
+        RecipeUtils.await(client, () -> postponeAsync(newValue, notBefore));
     }
 
     /** Does the same as {@link #postpone} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<Void> postponeAsync(byte[] newData, Instant notBefore) {
-        if (order != QueueOrder.DELAY) {
-            throw new IllegalStateException(
-                    "the queue has the order " + order + "; only queues with the order DELAY can postpone items");
+    public CompletableFuture<Void> postponeAsync(T newValue, Instant notBefore) {
+        if (!queue.order.hasDueTimes()) {
+            throw new IllegalStateException("the queue has the order " + queue.order
+                    + "; only queues with QueueOrder.delay can postpone items");
         }
-        String next = ZnodePath.parent(path) + "/" + WorkQueue.PREFIX + order.nameOf(notBefore.toEpochMilli());
-        return callbacks.result(finish(client.transaction()
-                .create(next, ItemCodec.encode(newData), CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL))));
+        String next =
+                ZnodePath.parent(path) + "/" + WorkQueue.PREFIX + queue.order.nameOfRank(notBefore.toEpochMilli());
+        return queue.callbacks.result(finish(client.transaction()
+                .create(
+                        next,
+                        ItemCodec.encode(queue.codec.encode(newValue)),
+                        CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL))));
     }
 
     /** Removes the item in one transaction with other operations. */
@@ -185,9 +184,9 @@ public final class WorkItem implements FencedLease, AutoCloseable {
         long deadline = System.nanoTime() + ACK_TIMEOUT.toNanos();
         result.whenComplete((done, error) -> {
             if (error == null) {
-                reader.removed(id());
+                queue.reader.removed(id());
             } else {
-                reader.putBack(id());
+                queue.reader.putBack(id());
             }
         });
         acknowledge(more, deadline, result);
@@ -264,7 +263,8 @@ public final class WorkItem implements FencedLease, AutoCloseable {
         if (!end()) {
             return CompletableFuture.completedFuture(null);
         }
-        return callbacks.result(claim.removeAsync(client).whenComplete((done, error) -> reader.putBack(id())));
+        return queue.callbacks.result(
+                claim.removeAsync(client).whenComplete((done, error) -> queue.reader.putBack(id())));
     }
 
     /** Releases the item, unless it was acknowledged or postponed. */

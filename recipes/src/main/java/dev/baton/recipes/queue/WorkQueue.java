@@ -3,13 +3,14 @@ package dev.baton.recipes.queue;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
+import dev.baton.client.DataCodec;
+import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.data.CreateMode;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
  * A queue that keeps each item until a consumer has processed it. Thread-safe.
  *
  * <pre>{@code
- * WorkQueue mails = WorkQueue.on(client, "/queues/mails");
+ * WorkQueue<String> mails = WorkQueue.on(client, "/queues/mails", DataCodec.UTF_8);
  * mails.put(mail);
- * try (WorkQueueConsumer consumer = mails.consume(4, item -> send(item.data()))) {
+ * try (WorkQueueConsumer consumer = mails.consume(4, item -> send(item.value()))) {
  *     awaitShutdown();
  * }
  * }</pre>
@@ -45,50 +46,57 @@ import java.util.concurrent.CompletableFuture;
  * znode with the item's name below the claim path, which is Curator's {@code lockPath}. So consumers of both libraries
  * can share a queue. A second ephemeral znode, {@code <claim>-<uuid>}, identifies the holder for
  * {@link WorkItem#fence}.
+ *
+ * @param <T> the type of the items
  */
-public final class WorkQueue implements AutoCloseable {
+public final class WorkQueue<T> implements AutoCloseable {
     static final String PREFIX = "queue-";
     static final CreateOptions CLAIM = CreateOptions.of(CreateMode.EPHEMERAL);
     static final CreateOptions CLAIM_PARENT =
             CreateOptions.of(CreateMode.CONTAINER).withParents();
 
-    private final BatonClient client;
-    private final Callbacks callbacks;
-    private final String path;
-    private final String claimPath;
-    private final QueueOrder order;
-    private final QueueReader reader;
-    private final LeaseRenewer leaseRenewer;
+    // the claims and the items of this queue use these, too
+    final BatonClient client;
+    final Callbacks callbacks;
+    final String path;
+    final String claimPath;
+    final DataCodec<T> codec;
+    final QueueOrder<? super T> order;
+    final QueueReader reader;
+    final LeaseRenewer leaseRenewer;
     private final QueueWriter writer;
 
-    private WorkQueue(BatonClient client, String path, WorkQueueOptions options) {
+    private WorkQueue(BatonClient client, String path, DataCodec<T> codec, WorkQueueOptions<? super T> options) {
         this.client = ClientHooks.onEventLoop(client);
         this.callbacks = Callbacks.of(client);
         this.path = path;
         this.claimPath = options.claimPath(path);
+        this.codec = codec;
         this.order = options.order();
         this.reader =
                 new QueueReader(this.client, path, claimPath, name -> name.startsWith(PREFIX), order.comparator());
         this.leaseRenewer = new LeaseRenewer(this.client);
-        this.writer = new QueueWriter(this.client, path, options.itemsMax());
+        this.writer = new QueueWriter(this.client, path, options.maxItems());
     }
 
     /** Returns the queue at a path, with {@link WorkQueueOptions#DEFAULT}. Sends no request. */
     @CheckReturnValue
-    public static WorkQueue on(BatonClient client, String path) {
-        return on(client, path, WorkQueueOptions.DEFAULT);
+    public static <T> WorkQueue<T> on(BatonClient client, String path, DataCodec<T> codec) {
+        return on(client, path, codec, WorkQueueOptions.DEFAULT);
     }
 
     /** Returns the queue at a path, with an order. Sends no request. */
     @CheckReturnValue
-    public static WorkQueue on(BatonClient client, String path, QueueOrder order) {
-        return on(client, path, WorkQueueOptions.of(order));
+    public static <T> WorkQueue<T> on(
+            BatonClient client, String path, DataCodec<T> codec, QueueOrder<? super T> order) {
+        return on(client, path, codec, WorkQueueOptions.of(order));
     }
 
     /** Returns the queue at a path, with options. Sends no request. */
     @CheckReturnValue
-    public static WorkQueue on(BatonClient client, String path, WorkQueueOptions options) {
-        return new WorkQueue(client, RecipeUtils.path(path), options);
+    public static <T> WorkQueue<T> on(
+            BatonClient client, String path, DataCodec<T> codec, WorkQueueOptions<? super T> options) {
+        return new WorkQueue<>(client, RecipeUtils.path(path), codec, options);
     }
 
     /**
@@ -102,7 +110,7 @@ public final class WorkQueue implements AutoCloseable {
      *
      * @param concurrency the number of items that the consumer processes at a time, each on a separate daemon thread
      */
-    public WorkQueueConsumer consume(int concurrency, ItemHandler<?> handler) {
+    public WorkQueueConsumer consume(int concurrency, ItemHandler<T, ?> handler) {
         if (concurrency < 1) {
             throw new IllegalArgumentException("concurrency is " + concurrency + "; it must be positive");
         }
@@ -110,112 +118,40 @@ public final class WorkQueue implements AutoCloseable {
     }
 
     /**
-     * Adds an item to a queue with {@link QueueOrder#ARRIVAL}.
+     * Adds an item, at the place that the {@link QueueOrder} gives it.
      *
      * @return the item's id, see {@link WorkItem#id()} and {@link #remove}
      * @throws QueueFullException if the queue has no room
      */
-    public String put(byte[] item) throws InterruptedException {
+    public String put(T item) throws InterruptedException {
         return RecipeUtils.await(client, () -> putAsync(item));
     }
 
-    /** Does the same as {@link #put(byte[])} and returns a future. */
+    /** Does the same as {@link #put} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<String> putAsync(byte[] item) {
-        return put(QueueOrder.ARRIVAL, 0, item);
-    }
-
-    /**
-     * Adds an item to a queue with {@link QueueOrder#PRIORITY}. Consumers get smaller priorities first. Otherwise as
-     * {@link #put(byte[])}.
-     */
-    public String put(byte[] item, int priority) throws InterruptedException {
-        return RecipeUtils.await(client, () -> putAsync(item, priority));
-    }
-
-    /** Does the same as {@link #put(byte[], int)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<String> putAsync(byte[] item, int priority) {
-        return put(QueueOrder.PRIORITY, priority, item);
-    }
-
-    /**
-     * Adds an item to a queue with {@link QueueOrder#DELAY}. Consumers do not get the item before the given time, by
-     * their own clocks. Otherwise as {@link #put(byte[])}.
-     */
-    public String put(byte[] item, Instant notBefore) throws InterruptedException {
-        return RecipeUtils.await(client, () -> putAsync(item, notBefore));
-    }
-
-    /** Does the same as {@link #put(byte[], Instant)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<String> putAsync(byte[] item, Instant notBefore) {
-        return put(QueueOrder.DELAY, notBefore.toEpochMilli(), item);
+    public CompletableFuture<String> putAsync(T item) {
+        return callbacks.unwrappedResult(writer.put(entry(item)));
     }
 
     /**
      * Adds items in transactions of up to 500 items. If a transaction fails, the items of the transactions before it
-     * stay in the queue. Otherwise as {@link #put(byte[])}.
+     * stay in the queue. Otherwise as {@link #put}.
      *
      * @return the ids, in the order of the items
      */
-    public List<String> putAll(List<byte[]> items) throws InterruptedException {
+    public List<String> putAll(List<T> items) throws InterruptedException {
         return RecipeUtils.await(client, () -> putAllAsync(items));
     }
 
-    /** Does the same as {@link #putAll(List)} and returns a future. */
+    /** Does the same as {@link #putAll} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<List<String>> putAllAsync(List<byte[]> items) {
-        return putAll(QueueOrder.ARRIVAL, 0, items);
+    public CompletableFuture<List<String>> putAllAsync(List<T> items) {
+        return callbacks.unwrappedResult(
+                writer.putAll(items.stream().map(this::entry).toList()));
     }
 
-    /** Adds items with one priority, see {@link #putAll(List)} and {@link #put(byte[], int)}. */
-    public List<String> putAll(List<byte[]> items, int priority) throws InterruptedException {
-        return RecipeUtils.await(client, () -> putAllAsync(items, priority));
-    }
-
-    /** Does the same as {@link #putAll(List, int)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<List<String>> putAllAsync(List<byte[]> items, int priority) {
-        return putAll(QueueOrder.PRIORITY, priority, items);
-    }
-
-    /** Adds items with one due time, see {@link #putAll(List)} and {@link #put(byte[], Instant)}. */
-    public List<String> putAll(List<byte[]> items, Instant notBefore) throws InterruptedException {
-        return RecipeUtils.await(client, () -> putAllAsync(items, notBefore));
-    }
-
-    /** Does the same as {@link #putAll(List, Instant)} and returns a future. */
-    @CheckReturnValue
-    public CompletableFuture<List<String>> putAllAsync(List<byte[]> items, Instant notBefore) {
-        return putAll(QueueOrder.DELAY, notBefore.toEpochMilli(), items);
-    }
-
-    private CompletableFuture<String> put(QueueOrder required, long rank, byte[] item) {
-        return callbacks.unwrappedResult(writer.put(entry(required, rank, item)));
-    }
-
-    private CompletableFuture<List<String>> putAll(QueueOrder required, long rank, List<byte[]> items) {
-        requireOrder(required);
-        return callbacks.unwrappedResult(writer.putAll(
-                items.stream().map(item -> entry(required, rank, item)).toList()));
-    }
-
-    private QueueWriter.Entry entry(QueueOrder required, long rank, byte[] item) {
-        requireOrder(required);
-        return new QueueWriter.Entry(PREFIX + order.nameOf(rank), ItemCodec.encode(item));
-    }
-
-    private void requireOrder(QueueOrder required) {
-        if (order != required) {
-            String arguments = switch (order) {
-                case ARRIVAL -> "neither a priority nor a time";
-                case PRIORITY -> "a priority, as in put(item, 0)";
-                case DELAY -> "a time, as in put(item, Instant.now())";
-            };
-            throw new IllegalArgumentException(
-                    "the queue " + path + " has the order " + order + "; call put with " + arguments);
-        }
+    private QueueWriter.Entry entry(T item) {
+        return new QueueWriter.Entry(PREFIX + order.nameOf(item), ItemCodec.encode(codec.encode(item)));
     }
 
     /**
@@ -242,10 +178,10 @@ public final class WorkQueue implements AutoCloseable {
     /**
      * Claims the first free item, as soon as there is one. An interrupt releases the item.
      *
-     * @throws QueueEmptyException if no item was free until the timeout
+     * @throws DeadlineExceededException if no item was free until the timeout
      */
     @CheckReturnValue
-    public WorkItem take(Duration timeout) throws InterruptedException {
+    public WorkItem<T> take(Duration timeout) throws InterruptedException {
         return RecipeUtils.await(client, () -> takeAsync(timeout), WorkItem::release);
     }
 
@@ -253,53 +189,60 @@ public final class WorkQueue implements AutoCloseable {
      * Does the same as {@link #take} and returns a future. If the future is cancelled, the client releases the item.
      */
     @CheckReturnValue
-    public CompletableFuture<WorkItem> takeAsync(Duration timeout) {
-        RecipeUtils.positive(timeout);
-        leaseRenewer.start();
-        ClaimAttempt attempt = attempt(true);
-        reader.next(attempt);
-        RecipeUtils.onTimeout(attempt.result(), timeout, () -> {
-            attempt.fail(new QueueEmptyException(
-                    RecipeUtils.context("take", path, client), timeout, RecipeUtils.describeState(client)));
-            reader.removeEnded();
-        });
-        return callbacks.result(attempt.result(), WorkItem::release);
+    public CompletableFuture<WorkItem<T>> takeAsync(Duration timeout) {
+        CompletableFuture<WorkItem<T>> item = RecipeUtils.mapped(
+                claimWithin(timeout),
+                found -> found.orElseThrow(() -> RecipeUtils.waitedTooLong("take", path, client, "no item", timeout)),
+                WorkItem::release);
+        return callbacks.result(item, WorkItem::release);
     }
 
     /** Claims the first free item if there is one now. */
     @CheckReturnValue
-    public Optional<WorkItem> poll() throws InterruptedException {
-        return RecipeUtils.await(client, this::pollAsync, item -> item.ifPresent(WorkItem::release));
+    public Optional<WorkItem<T>> poll() throws InterruptedException {
+        return poll(Duration.ZERO);
     }
 
-    /** Does the same as {@link #poll} and returns a future. */
+    /** Does the same as {@link #poll()} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<Optional<WorkItem>> pollAsync() {
-        leaseRenewer.start();
-        CompletableFuture<Optional<WorkItem>> result = new CompletableFuture<>();
-        client.syncAsync(path).whenComplete((synced, syncError) -> {
-            if (syncError != null) {
-                result.completeExceptionally(syncError);
-                return;
-            }
-            ClaimAttempt attempt = attempt(false);
-            reader.refresh();
-            reader.next(attempt);
-            attempt.result().whenComplete((item, error) -> {
-                if (error instanceof QueueEmptyException) {
-                    result.complete(Optional.empty());
-                } else if (error != null) {
-                    result.completeExceptionally(error);
-                } else if (!result.complete(Optional.of(item))) {
-                    item.release();
-                }
-            });
-        });
-        return callbacks.result(result, item -> item.ifPresent(WorkItem::release));
+    public CompletableFuture<Optional<WorkItem<T>>> pollAsync() {
+        return pollAsync(Duration.ZERO);
     }
 
-    private ClaimAttempt attempt(boolean waits) {
-        return new ClaimAttempt(client, callbacks, path, claimPath, order, reader, leaseRenewer, waits);
+    /**
+     * Claims the first free item, if there is one in time. An interrupt releases the item.
+     *
+     * @param timeout how long to wait at most; zero for the same as {@link #poll()}
+     */
+    @CheckReturnValue
+    public Optional<WorkItem<T>> poll(Duration timeout) throws InterruptedException {
+        return RecipeUtils.await(client, () -> pollAsync(timeout), item -> item.ifPresent(WorkItem::release));
+    }
+
+    /** Does the same as {@link #poll(Duration)} and returns a future. */
+    @CheckReturnValue
+    public CompletableFuture<Optional<WorkItem<T>>> pollAsync(Duration timeout) {
+        return callbacks.result(
+                timeout.isZero() ? claimNow() : claimWithin(timeout), item -> item.ifPresent(WorkItem::release));
+    }
+
+    private CompletableFuture<Optional<WorkItem<T>>> claimNow() {
+        leaseRenewer.start();
+        ClaimAttempt<T> attempt = new ClaimAttempt<>(this, false);
+        reader.nextAfterSync(attempt);
+        return attempt.result();
+    }
+
+    private CompletableFuture<Optional<WorkItem<T>>> claimWithin(Duration timeout) {
+        RecipeUtils.positive(timeout);
+        leaseRenewer.start();
+        ClaimAttempt<T> attempt = new ClaimAttempt<>(this, true);
+        reader.next(attempt);
+        RecipeUtils.onTimeout(attempt.result(), timeout, () -> {
+            attempt.result().complete(Optional.empty());
+            reader.removeEnded();
+        });
+        return attempt.result();
     }
 
     /** Returns the number of items, which includes claimed ones and all items that were put before this call. */

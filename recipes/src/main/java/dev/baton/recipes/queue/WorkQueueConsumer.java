@@ -37,36 +37,35 @@ public final class WorkQueueConsumer implements AutoCloseable {
     /** The number of items whose failures are counted. */
     private static final int COUNTED_ITEMS_MAX = 1_000;
 
-    private final WorkQueue queue;
+    private final WorkQueue<?> queue;
     private final BatonClient client;
     private final String path;
-    private final ItemHandler<?> handler;
     private final List<Thread> threads = new ArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final CountDownLatch running;
-    private final Set<CompletableFuture<WorkItem>> takes = ConcurrentHashMap.newKeySet();
-    private final Set<WorkItem> failedItems = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<?>> takes = ConcurrentHashMap.newKeySet();
+    private final Set<WorkItem<?>> failedItems = ConcurrentHashMap.newKeySet();
     private final Semaphore failedItemSlots = new Semaphore(FAILED_ITEMS_MAX);
 
     /** The number of failures by the item's id. */
     private final Map<String, Integer> failures = new ConcurrentHashMap<>();
 
-    private WorkQueueConsumer(
-            WorkQueue queue, BatonClient client, String path, int concurrency, ItemHandler<?> handler) {
+    private <T> WorkQueueConsumer(
+            WorkQueue<T> queue, BatonClient client, String path, int concurrency, ItemHandler<T, ?> handler) {
         this.queue = queue;
         this.client = client;
         this.path = path;
-        this.handler = handler;
+
         this.running = new CountDownLatch(concurrency);
         for (int i = 1; i <= concurrency; i++) {
-            Thread thread = new Thread(this::run, "baton-consumer-" + path + "-" + i);
+            Thread thread = new Thread(() -> run(queue, handler), "baton-consumer-" + path + "-" + i);
             thread.setDaemon(true);
             threads.add(thread);
         }
     }
 
-    static WorkQueueConsumer start(
-            WorkQueue queue, BatonClient client, String path, int concurrency, ItemHandler<?> handler) {
+    static <T> WorkQueueConsumer start(
+            WorkQueue<T> queue, BatonClient client, String path, int concurrency, ItemHandler<T, ?> handler) {
         WorkQueueConsumer consumer = new WorkQueueConsumer(queue, client, path, concurrency, handler);
         consumer.threads.forEach(Thread::start);
         return consumer;
@@ -76,10 +75,10 @@ public final class WorkQueueConsumer implements AutoCloseable {
         return closed.getCount() == 0;
     }
 
-    private void run() {
+    private <T> void run(WorkQueue<T> source, ItemHandler<T, ?> handler) {
         try {
             while (!isClosed()) {
-                processNext();
+                processNext(source, handler);
             }
         } catch (InterruptedException e) {
             LOG.debug("a consumer thread ends because close() has interrupted it path={}", path);
@@ -88,9 +87,9 @@ public final class WorkQueueConsumer implements AutoCloseable {
         }
     }
 
-    private void processNext() throws InterruptedException {
-        WorkItem item;
-        CompletableFuture<WorkItem> take = queue.takeAsync(FOREVER);
+    private <T> void processNext(WorkQueue<T> source, ItemHandler<T, ?> handler) throws InterruptedException {
+        WorkItem<T> item;
+        CompletableFuture<WorkItem<T>> take = source.takeAsync(FOREVER);
         takes.add(take);
         try {
             if (isClosed()) {
@@ -129,7 +128,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
         boolean unused = closed.await(PAUSE_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
-    private void acknowledge(WorkItem item) {
+    private void acknowledge(WorkItem<?> item) {
         boolean unused = Thread.interrupted(); // by close(): the handler has processed the item
         failures.remove(item.id());
         if (item.hasEnded()) {
@@ -147,7 +146,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
     }
 
     /** Keeps the item for a pause, so that neither this consumer nor another one gets it again at once. */
-    private void handlerFailed(WorkItem item, Throwable error) throws InterruptedException {
+    private void handlerFailed(WorkItem<?> item, Throwable error) throws InterruptedException {
         if (failures.size() >= COUNTED_ITEMS_MAX) {
             failures.clear(); // other consumers may have processed these items
         }
@@ -173,7 +172,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
         }
     }
 
-    private void releaseFailed(WorkItem item) {
+    private void releaseFailed(WorkItem<?> item) {
         if (failedItems.remove(item)) {
             item.release();
             failedItemSlots.release();

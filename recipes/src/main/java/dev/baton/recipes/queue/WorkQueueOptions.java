@@ -5,54 +5,50 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Options of a {@link WorkQueue}. Immutable. All clients of a queue must use the same order and the same claim path.
+ *
+ * @param <T> the type of the items
  */
-public final class WorkQueueOptions {
+public final class WorkQueueOptions<T> {
     /** Items in the order of arrival, at most 10,000; claims below {@code <path>-claims}. */
-    public static final WorkQueueOptions DEFAULT =
-            new WorkQueueOptions(QueueOrder.ARRIVAL, null, SimpleQueue.ITEMS_MAX_DEFAULT);
+    public static final WorkQueueOptions<Object> DEFAULT = of(QueueOrder.arrival());
 
-    private final QueueOrder order;
+    private final QueueOrder<T> order;
     private final @Nullable String claimPath;
-    private final int itemsMax;
+    private final int maxItems;
 
-    private WorkQueueOptions(QueueOrder order, @Nullable String claimPath, int itemsMax) {
+    private WorkQueueOptions(QueueOrder<T> order, @Nullable String claimPath, int maxItems) {
         this.order = order;
         this.claimPath = claimPath;
-        this.itemsMax = itemsMax;
+        this.maxItems = maxItems;
     }
 
     /** Returns the default options with an order. */
-    public static WorkQueueOptions of(QueueOrder order) {
-        return DEFAULT.withOrder(order);
-    }
-
-    /** Returns these options with another order. */
-    public WorkQueueOptions withOrder(QueueOrder newOrder) {
-        return new WorkQueueOptions(newOrder, claimPath, itemsMax);
+    public static <T> WorkQueueOptions<T> of(QueueOrder<T> order) {
+        return new WorkQueueOptions<>(order, null, SimpleQueue.ITEMS_MAX_DEFAULT);
     }
 
     /**
      * Returns these options with another parent for the claims. It must not be the queue's path or below it. Curator
      * calls it {@code lockPath}.
      */
-    public WorkQueueOptions withClaimPath(String newClaimPath) {
-        return new WorkQueueOptions(order, RecipeUtils.path(newClaimPath), itemsMax);
+    public WorkQueueOptions<T> withClaimPath(String newClaimPath) {
+        return new WorkQueueOptions<>(order, RecipeUtils.path(newClaimPath), maxItems);
     }
 
     /** Returns these options with another limit for the number of items, which includes claimed ones. */
-    public WorkQueueOptions withItemsMax(int newItemsMax) {
-        if (newItemsMax < 1) {
-            throw new IllegalArgumentException("itemsMax is " + newItemsMax + "; it must be positive");
+    public WorkQueueOptions<T> withMaxItems(int newMaxItems) {
+        if (newMaxItems < 1) {
+            throw new IllegalArgumentException("maxItems is " + newMaxItems + "; it must be positive");
         }
-        return new WorkQueueOptions(order, claimPath, newItemsMax);
+        return new WorkQueueOptions<>(order, claimPath, newMaxItems);
     }
 
-    QueueOrder order() {
+    QueueOrder<T> order() {
         return order;
     }
 
-    int itemsMax() {
-        return itemsMax;
+    int maxItems() {
+        return maxItems;
     }
 
     /** Returns the parent of the claims for a queue's path. */
@@ -69,6 +65,6 @@ public final class WorkQueueOptions {
 
     @Override
     public String toString() {
-        return "WorkQueueOptions[" + order + ", claimPath=" + claimPath + ", itemsMax=" + itemsMax + "]";
+        return "WorkQueueOptions[" + order + ", claimPath=" + claimPath + ", maxItems=" + maxItems + "]";
     }
 }

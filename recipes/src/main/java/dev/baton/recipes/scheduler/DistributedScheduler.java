@@ -2,6 +2,7 @@ package dev.baton.recipes.scheduler;
 
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.internal.node.RecipeUtils;
+import java.time.Duration;
 import java.time.InstantSource;
 
 /**
@@ -59,6 +60,11 @@ public final class DistributedScheduler {
         ScheduledJob scheduled = new ScheduledJob(client, path + "/" + job.name(), instance, clock, job, task);
         scheduled.start();
         return scheduled;
+    }
+
+    /** Schedules a job that runs once in each period, see {@link JobSpec#of(String, Duration)}. */
+    public ScheduledJob schedule(String name, Duration period, JobTask task) {
+        return schedule(JobSpec.of(name, period), task);
     }
 
     @Override

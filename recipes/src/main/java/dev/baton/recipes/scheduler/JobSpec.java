@@ -2,6 +2,8 @@ package dev.baton.recipes.scheduler;
 
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.Cron;
+import dev.baton.recipes.internal.statemachine.JobMachine;
+import java.time.Duration;
 import java.time.ZoneId;
 
 /**
@@ -11,12 +13,14 @@ import java.time.ZoneId;
 public final class JobSpec {
 
     private final String name;
-    private final Cron cron;
+    private final JobMachine.Times times;
+    private final String schedule;
     private final MisfirePolicy misfire;
 
-    private JobSpec(String name, Cron cron, MisfirePolicy misfire) {
+    private JobSpec(String name, JobMachine.Times times, String schedule, MisfirePolicy misfire) {
         this.name = RecipeUtils.name("job name", name);
-        this.cron = cron;
+        this.times = times;
+        this.schedule = schedule;
         this.misfire = misfire;
     }
 
@@ -29,20 +33,36 @@ public final class JobSpec {
      * @throws IllegalArgumentException if the expression is not valid; the message names the wrong field
      */
     public static JobSpec of(String name, String cron, ZoneId zone) {
-        return new JobSpec(name, new Cron(cron, zone), MisfirePolicy.RUN_ONCE);
+        Cron times = new Cron(cron, zone);
+        return new JobSpec(name, times::nextAfter, times.toString(), MisfirePolicy.RUN_ONCE);
+    }
+
+    /**
+     * Returns a job with {@link MisfirePolicy#RUN_ONCE} that runs at each multiple of a period since the epoch. So all
+     * instances compute the same times.
+     *
+     * @param period at least one second
+     */
+    public static JobSpec of(String name, Duration period) {
+        long millis = period.toMillis();
+        if (millis < 1_000) {
+            throw new IllegalArgumentException("period is " + period + "; it must be at least one second");
+        }
+        return new JobSpec(
+                name, time -> (Math.floorDiv(time, millis) + 1) * millis, "every " + period, MisfirePolicy.RUN_ONCE);
     }
 
     /** Sets what happens with times that passed while no instance could run the job. */
     public JobSpec withMisfire(MisfirePolicy newMisfire) {
-        return new JobSpec(name, cron, newMisfire);
+        return new JobSpec(name, times, schedule, newMisfire);
     }
 
     String name() {
         return name;
     }
 
-    Cron cron() {
-        return cron;
+    JobMachine.Times times() {
+        return times;
     }
 
     MisfirePolicy misfire() {
@@ -51,6 +71,6 @@ public final class JobSpec {
 
     @Override
     public String toString() {
-        return "JobSpec[" + name + ", " + cron + ", " + misfire + "]";
+        return "JobSpec[" + name + ", " + schedule + ", " + misfire + "]";
     }
 }

@@ -72,7 +72,7 @@ public final class ScheduledJob implements AutoCloseable {
         LockOptions owner = LockOptions.DEFAULT.withOwner(LockOwner.of("scheduler", instance));
         this.mutex = Mutex.on(this.client, path + "/lock", owner);
         this.machine = new JobMachine(
-                spec.cron()::nextAfter,
+                spec.times(),
                 new JobMachine.Rules(misfireOf(spec.misfire()), MISFIRE_THRESHOLD.toMillis(), HISTORY_MAX),
                 instance);
     }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * is lost or the client is closed. If it loses a znode before it has all its permits, it returns them and waits again,
  * behind the others.
  *
- * <p>All clients must use the same limit. {@link #withSharedLimit} keeps it in a znode, so that it can change.
+ * <p>All clients must use the same limit. {@link #open} keeps it in a znode, so that it can change.
  *
  * <p>The znodes are those of Curator's {@code InterProcessSemaphoreV2}, so clients of both kinds share the permits.
  * Acquisitions wait in a queue at {@code <path>/locks}, which is a mutex. The first one creates an ephemeral znode
@@ -48,7 +48,7 @@ public final class DistributedSemaphore implements AutoCloseable {
     private final Callbacks callbacks;
     private final String path;
     private final String leases;
-    private final int permitsMax;
+    private final int maxPermits;
     private final LockOptions options;
     private final Mutex queue;
 
@@ -62,12 +62,12 @@ public final class DistributedSemaphore implements AutoCloseable {
     private final @Nullable LimitNode limitNode;
 
     private DistributedSemaphore(
-            BatonClient client, String path, int permitsMax, @Nullable LimitNode node, LockOptions options) {
+            BatonClient client, String path, int maxPermits, @Nullable LimitNode node, LockOptions options) {
         this.client = ClientHooks.onEventLoop(client);
         this.callbacks = Callbacks.of(client);
         this.path = path;
         this.leases = ZnodePath.child(path, "leases");
-        this.permitsMax = permitsMax;
+        this.maxPermits = maxPermits;
         this.limitNode = node;
         this.options = options;
         LockOptions inQueue = LockOptions.DEFAULT.withOwner(options.owner());
@@ -79,11 +79,11 @@ public final class DistributedSemaphore implements AutoCloseable {
      * Returns a semaphore with a constant limit. Sends no request.
      *
      * @param path any path except the root; only for this semaphore, without other children
-     * @param permitsMax the number of permits, which must be the same in all clients; at least 1
+     * @param maxPermits the number of permits, which must be the same in all clients; at least 1
      */
     @CheckReturnValue
-    public static DistributedSemaphore on(BatonClient client, String path, int permitsMax) {
-        return on(client, path, permitsMax, LockOptions.DEFAULT);
+    public static DistributedSemaphore on(BatonClient client, String path, int maxPermits) {
+        return on(client, path, maxPermits, LockOptions.DEFAULT);
     }
 
     /**
@@ -93,11 +93,11 @@ public final class DistributedSemaphore implements AutoCloseable {
      * @param options the semaphore does not use the layout and the listener
      */
     @CheckReturnValue
-    public static DistributedSemaphore on(BatonClient client, String path, int permitsMax, LockOptions options) {
-        if (permitsMax < 1) {
-            throw new IllegalArgumentException("permitsMax is " + permitsMax + "; it must be at least 1");
+    public static DistributedSemaphore on(BatonClient client, String path, int maxPermits, LockOptions options) {
+        if (maxPermits < 1) {
+            throw new IllegalArgumentException("maxPermits is " + maxPermits + "; it must be at least 1");
         }
-        return new DistributedSemaphore(client, RecipeUtils.path(path), permitsMax, null, options);
+        return new DistributedSemaphore(client, RecipeUtils.path(path), maxPermits, null, options);
     }
 
     /**
@@ -108,12 +108,11 @@ public final class DistributedSemaphore implements AutoCloseable {
      * new ones until enough have been released. Acquisitions wait until the client has read the limit.
      *
      * @param limitPath the path of the limit; not below {@code path}
-     * @param initialMax the limit while this znode does not exist
+     * @param maxPermits the limit while this znode does not exist
      */
     @CheckReturnValue
-    public static DistributedSemaphore withSharedLimit(
-            BatonClient client, String path, String limitPath, int initialMax) {
-        return withSharedLimit(client, path, limitPath, initialMax, LockOptions.DEFAULT);
+    public static DistributedSemaphore open(BatonClient client, String path, String limitPath, int maxPermits) {
+        return open(client, path, limitPath, maxPermits, LockOptions.DEFAULT);
     }
 
     /**
@@ -121,11 +120,11 @@ public final class DistributedSemaphore implements AutoCloseable {
      * {@link #on(BatonClient, String, int, LockOptions)}.
      */
     @CheckReturnValue
-    public static DistributedSemaphore withSharedLimit(
-            BatonClient client, String path, String limitPath, int initialMax, LockOptions options) {
-        LimitNode node = new LimitNode(ClientHooks.onEventLoop(client), RecipeUtils.path(limitPath), initialMax);
+    public static DistributedSemaphore open(
+            BatonClient client, String path, String limitPath, int maxPermits, LockOptions options) {
+        LimitNode node = new LimitNode(ClientHooks.onEventLoop(client), RecipeUtils.path(limitPath), maxPermits);
         DistributedSemaphore semaphore =
-                new DistributedSemaphore(client, RecipeUtils.path(path), initialMax, node, options);
+                new DistributedSemaphore(client, RecipeUtils.path(path), maxPermits, node, options);
         node.follow(semaphore.activeAcquisitions::ruleChanged);
         return semaphore;
     }
@@ -139,8 +138,8 @@ public final class DistributedSemaphore implements AutoCloseable {
      * Returns the number of permits that this client knows. A shared limit has its initial value until the client has
      * read it.
      */
-    public int permitsMax() {
-        return limitNode == null ? permitsMax : limitNode.value();
+    public int maxPermits() {
+        return limitNode == null ? maxPermits : limitNode.value();
     }
 
     /**
@@ -149,18 +148,19 @@ public final class DistributedSemaphore implements AutoCloseable {
      * @param newMax the number of permits; 0 admits no further acquisition
      * @throws IllegalStateException if the limit of this semaphore is constant
      */
-    public void setPermitsMax(int newMax) throws InterruptedException {
-        RecipeUtils.await(client, () -> setPermitsMaxAsync(newMax));
+    public void setMaxPermits(int newMax) throws InterruptedException {
+        RecipeUtils.await(client, () -> setMaxPermitsAsync(newMax));
     }
 
-    /** Changes a shared limit for all clients, as {@link #setPermitsMax}. */
+    /** Changes a shared limit for all clients, as {@link #setMaxPermits}. */
     @CheckReturnValue
-    public CompletableFuture<Void> setPermitsMaxAsync(int newMax) {
+    public CompletableFuture<Void> setMaxPermitsAsync(int newMax) {
         if (limitNode == null) {
-            throw new IllegalStateException("the limit of " + this + " is constant; use withSharedLimit to change it");
+            throw new IllegalStateException(
+                    "the limit of " + this + " is constant; use DistributedSemaphore.open to change it");
         }
         if (newMax < 0) {
-            throw new IllegalArgumentException("permitsMax is " + newMax + "; it must not be negative");
+            throw new IllegalArgumentException("maxPermits is " + newMax + "; it must not be negative");
         }
         return callbacks.unwrappedResult(limitNode.set(newMax));
     }
@@ -334,7 +334,7 @@ public final class DistributedSemaphore implements AutoCloseable {
 
     private AdmissionRule.Limit limit() {
         LimitNode node = limitNode;
-        return node == null ? () -> permitsMax : node::grantable;
+        return node == null ? () -> maxPermits : node::grantable;
     }
 
     @Override

@@ -312,7 +312,7 @@ final class PermitAcquisition {
     }
 
     private String want() {
-        return count + " wanted, limit " + semaphore.permitsMax() + ", "
+        return count + " wanted, limit " + semaphore.maxPermits() + ", "
                 + RecipeUtils.describeState(semaphore.client());
     }
 

@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LoadBalancerTest {
@@ -34,14 +35,20 @@ class LoadBalancerTest {
     }
 
     private LoadBalancer balancer(LoadBalancingPolicy policy, OutlierOptions outliers) {
-        return new LoadBalancer(() -> up, policy, outliers, () -> now, LoadBalancerTest::noInstance);
+        return new LoadBalancer(() -> up, policy, outliers, () -> now, LoadBalancerTest::noInstance, () -> {});
+    }
+
+    @Test
+    void chooseFollowsThePolicy() {
+        LoadBalancer balancer = balancer(LoadBalancingPolicy.roundRobin(), OutlierOptions.OFF);
+        assertThat(Stream.generate(balancer::choose).limit(4)).containsExactlyInAnyOrderElementsOf(up);
     }
 
     private static OutlierOptions outliers(int failures, Duration base, Duration max, double fraction) {
         return OutlierOptions.DEFAULT
                 .withConsecutiveFailures(failures)
                 .withEjectionTime(base, max)
-                .withEjectedFractionMax(fraction);
+                .withMaxEjectedFraction(fraction);
     }
 
     private static NoInstanceException noInstance() {
@@ -351,7 +358,8 @@ class LoadBalancerTest {
                 LoadBalancingPolicy.roundRobin(),
                 OutlierOptions.DEFAULT,
                 () -> now,
-                LoadBalancerTest::noInstance);
+                LoadBalancerTest::noInstance,
+                () -> {});
         assertThat(calls(balancer, 4)).isEqualTo(Map.of("i2", 2, "i3", 2));
         up = up.subList(0, 2);
         assertThatThrownBy(() -> balancer.call(ServiceInstance::id)).isInstanceOf(NoInstanceException.class);

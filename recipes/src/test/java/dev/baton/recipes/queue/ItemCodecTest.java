@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -39,20 +40,27 @@ class ItemCodecTest {
     void namesSortByPriorityAndByTime() {
         List<String> byPriority = new ArrayList<>();
         for (int priority : new int[] {5, -1, 0, Integer.MAX_VALUE, Integer.MIN_VALUE, 6}) {
-            byPriority.add("queue-" + QueueOrder.PRIORITY.nameOf(priority) + "0000000001");
+            byPriority.add("queue-" + QueueOrder.priority(Integer::intValue).nameOf(priority) + "0000000001");
         }
         List<String> expected = new ArrayList<>();
         for (int priority : new int[] {Integer.MIN_VALUE, -1, 0, 5, 6, Integer.MAX_VALUE}) {
-            expected.add("queue-" + QueueOrder.PRIORITY.nameOf(priority) + "0000000001");
+            expected.add("queue-" + QueueOrder.priority(Integer::intValue).nameOf(priority) + "0000000001");
         }
-        byPriority.sort(QueueOrder.PRIORITY.comparator());
+        byPriority.sort(QueueOrder.priority(Integer::intValue).comparator());
         assertThat(byPriority).isEqualTo(expected);
 
-        String soon = "queue-" + QueueOrder.DELAY.nameOf(99) + "0000000007";
-        String late = "queue-" + QueueOrder.DELAY.nameOf(1L << 40) + "0000000001";
+        String soon = "queue-"
+                + QueueOrder.delay((Long millis) -> Instant.ofEpochMilli(millis))
+                        .nameOf(99L) + "0000000007";
+        String late = "queue-"
+                + QueueOrder.delay((Long millis) -> Instant.ofEpochMilli(millis))
+                        .nameOf(1L << 40) + "0000000001";
         assertThat(QueueOrder.dueMillis(late)).isEqualTo(1L << 40);
         assertThat(QueueOrder.dueMillis("queue-0000000001")).isZero();
         assertThat(QueueOrder.dueMillis("queue-|zz|1")).isZero();
-        assertThat(QueueOrder.DELAY.comparator().compare(soon, late)).isNegative();
+        assertThat(QueueOrder.delay((Long millis) -> Instant.ofEpochMilli(millis))
+                        .comparator()
+                        .compare(soon, late))
+                .isNegative();
     }
 }

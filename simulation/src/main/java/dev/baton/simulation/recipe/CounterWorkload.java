@@ -80,7 +80,7 @@ final class CounterWorkload extends RecipeProgram {
         }
         sum.begun++;
         track(
-                now.addAsync(1),
+                now.addAndGetAsync(1),
                 number -> {
                     recipeWorkloads.reached(CoveragePoint.RECIPE_COUNTED);
                     seen = Math.max(seen, number);

@@ -1,10 +1,10 @@
 package dev.baton.simulation.recipe;
 
+import dev.baton.recipes.leader.EndReason;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.LeaderListener;
 import dev.baton.recipes.leader.LeaderOptions;
 import dev.baton.recipes.leader.Leadership;
-import dev.baton.recipes.leader.RevokedReason;
 import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
@@ -75,7 +75,7 @@ final class LeaderWorkload extends RecipeProgram {
         recipeWorkloads.guarded(() -> {
             recipeWorkloads.reached(CoveragePoint.RECIPE_SELECTOR_WORKED);
             ViolationError.unless(
-                    !leadership.revoked().isDone(), "G16", "%s works in %s, which is over", this, leadership);
+                    !leadership.ended().isDone(), "G16", "%s works in %s, which is over", this, leadership);
             ViolationError.unless(
                     !recipeWorkloads.exists(leadership.path(), leadership.fencingToken())
                             || leadership.fencingToken() > election.newestWork,
@@ -95,7 +95,7 @@ final class LeaderWorkload extends RecipeProgram {
         }
 
         @Override
-        public void onRevoked(Leadership leadership, RevokedReason reason) {
+        public void onEnded(Leadership leadership, EndReason reason) {
             recipeWorkloads.guarded(() -> revoked());
         }
 

@@ -57,7 +57,7 @@ final class PartitionWorkload extends RecipeProgram {
             }
 
             @Override
-            public CompletionStage<Void> onRevoked(Partition partition, boolean lost) {
+            public CompletionStage<Void> onEnded(Partition partition, boolean lost) {
                 CompletableFuture<Void> ended = new CompletableFuture<>();
                 recipeWorkloads.guarded(() -> revoked(partition, lost, ended));
                 return ended;

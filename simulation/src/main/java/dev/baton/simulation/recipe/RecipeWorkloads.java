@@ -1,7 +1,6 @@
 package dev.baton.simulation.recipe;
 
 import dev.baton.client.error.BatonException;
-import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.server.tree.Znode;
 import dev.baton.simulation.check.HistoryChecker;
 import dev.baton.simulation.check.ZnodeHistory;
@@ -125,9 +124,9 @@ public final class RecipeWorkloads implements RecipeWorkload {
             }
             case WORK_QUEUE -> {
                 QueueChecker queueChecker = new QueueChecker(this, root);
-                QueueOrder order = random.oneIn(2) ? QueueOrder.DELAY : QueueOrder.PRIORITY;
+                boolean hasDueTimes = random.oneIn(2);
                 checker = queueChecker;
-                maker = (client, own) -> new WorkQueueWorkload(this, client, own, queueChecker, order);
+                maker = (client, own) -> new WorkQueueWorkload(this, client, own, queueChecker, hasDueTimes);
             }
             case GROUP, DISCOVERY -> {
                 MembershipChecker membershipChecker = new MembershipChecker(this);

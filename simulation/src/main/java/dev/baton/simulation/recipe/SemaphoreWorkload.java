@@ -35,7 +35,7 @@ final class SemaphoreWorkload extends RecipeProgram {
         int most = holderChecker.capacity();
         begunZxid = recipeWorkloads.historyChecker.lastZxid();
         semaphore = sharedLimitHistory != null
-                ? DistributedSemaphore.withSharedLimit(client(), root + "/a", root + "/limit", most)
+                ? DistributedSemaphore.open(client(), root + "/a", root + "/limit", most)
                 : DistributedSemaphore.on(client(), root + "/a", most);
     }
 
@@ -51,7 +51,7 @@ final class SemaphoreWorkload extends RecipeProgram {
             return;
         }
         if (sharedLimitHistory != null && random.oneIn(10)) {
-            track(now.setPermitsMaxAsync(random.between(1, holderChecker.capacity())));
+            track(now.setMaxPermitsAsync(random.between(1, holderChecker.capacity())));
             return;
         }
         int count = random.oneIn(4) ? random.between(1, holderChecker.capacity()) : 1;

@@ -1,9 +1,10 @@
 package dev.baton.simulation.recipe;
 
+import dev.baton.client.DataCodec;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
+import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.recipes.queue.ItemOutcomeUnknownException;
-import dev.baton.recipes.queue.QueueEmptyException;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.CoveragePoint;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Adds items to a queue and takes items from it. */
 final class SimpleQueueWorkload extends RecipeProgram {
     private final QueueChecker queueChecker;
-    private @Nullable SimpleQueue queue;
+    private @Nullable SimpleQueue<byte[]> queue;
     private int waitingForEver;
 
     SimpleQueueWorkload(
@@ -25,7 +26,7 @@ final class SimpleQueueWorkload extends RecipeProgram {
 
     @Override
     void ready() {
-        queue = SimpleQueue.on(client(), root);
+        queue = SimpleQueue.on(client(), root, DataCodec.BYTES);
     }
 
     @Override
@@ -35,7 +36,7 @@ final class SimpleQueueWorkload extends RecipeProgram {
 
     @Override
     void deed() {
-        SimpleQueue now = queue;
+        SimpleQueue<byte[]> now = queue;
         if (now == null) {
             return;
         }
@@ -71,12 +72,12 @@ final class SimpleQueueWorkload extends RecipeProgram {
         }
     }
 
-    private void put(SimpleQueue now) {
+    private void put(SimpleQueue<byte[]> now) {
         long item = queueChecker.begin();
         track(now.putAsync(QueueChecker.bytes(item)), done -> queueChecker.put(item), error -> notPut(item, error));
     }
 
-    private void putTwo(SimpleQueue now) {
+    private void putTwo(SimpleQueue<byte[]> now) {
         long first = queueChecker.begin();
         long second = queueChecker.begin();
         track(
@@ -107,21 +108,21 @@ final class SimpleQueueWorkload extends RecipeProgram {
             recipeWorkloads.reached(CoveragePoint.RECIPE_ITEM_UNCERTAIN);
             queueChecker.takeResolved();
             queueChecker.uncertain(QueueChecker.number(gone.item()));
-        } else if (error instanceof QueueEmptyException) {
+        } else if (error instanceof DeadlineExceededException) {
             queueChecker.takeResolved();
         }
     }
 
     @Override
     void stop() {
-        SimpleQueue now = queue;
+        SimpleQueue<byte[]> now = queue;
         if (now != null) {
             feed(now);
         }
     }
 
     /** Adds items until each call that waits without a timeout has received one. */
-    private void feed(SimpleQueue now) {
+    private void feed(SimpleQueue<byte[]> now) {
         if (waitingForEver > 0 && !client().state().isFinal()) {
             put(now);
             soon(1, () -> feed(now));

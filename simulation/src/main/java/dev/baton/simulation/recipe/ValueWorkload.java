@@ -76,7 +76,7 @@ final class ValueWorkload extends RecipeProgram {
                 }
             }
             default ->
-                track(now.updateAsync(old -> old.orElse(0L) + 1), next -> {
+                track(now.updateAndGetAsync(old -> old.orElse(0L) + 1), next -> {
                     recipeWorkloads.reached(CoveragePoint.RECIPE_VALUE_CHANGED);
                     written(next);
                 });

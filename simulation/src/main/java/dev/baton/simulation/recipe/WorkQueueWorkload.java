@@ -1,5 +1,6 @@
 package dev.baton.simulation.recipe;
 
+import dev.baton.client.DataCodec;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
 import dev.baton.recipes.queue.QueueOrder;
@@ -11,7 +12,6 @@ import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.context.ViolationError;
 import java.time.Instant;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Adds work to a queue, and does it. Each item is done at least once, by one participant at a time. */
@@ -20,8 +20,8 @@ final class WorkQueueWorkload extends RecipeProgram {
     private static final long DAY_MILLIS = 86_400_000;
 
     private final QueueChecker queueChecker;
-    private final QueueOrder order;
-    private @Nullable WorkQueue queue;
+    private final boolean hasDueTimes;
+    private @Nullable WorkQueue<byte[]> queue;
     private int waitingForEver;
 
     WorkQueueWorkload(
@@ -29,15 +29,17 @@ final class WorkQueueWorkload extends RecipeProgram {
             SimClient process,
             SeededRandom random,
             QueueChecker queueChecker,
-            QueueOrder order) {
+            boolean hasDueTimes) {
         super(recipeWorkloads, process, random);
         this.queueChecker = queueChecker;
-        this.order = order;
+        this.hasDueTimes = hasDueTimes;
     }
 
     @Override
     void ready() {
-        queue = WorkQueue.on(client(), root, order);
+        QueueOrder<byte[]> order =
+                hasDueTimes ? QueueOrder.delay(this::dueTime) : QueueOrder.priority(item -> random.nextInt(3));
+        queue = WorkQueue.on(client(), root, DataCodec.BYTES, order);
     }
 
     @Override
@@ -47,7 +49,7 @@ final class WorkQueueWorkload extends RecipeProgram {
 
     @Override
     void deed() {
-        WorkQueue now = queue;
+        WorkQueue<byte[]> now = queue;
         if (now == null) {
             return;
         }
@@ -77,29 +79,26 @@ final class WorkQueueWorkload extends RecipeProgram {
         });
     }
 
-    private void put(WorkQueue now) {
+    private void put(WorkQueue<byte[]> now) {
         long item = queueChecker.begin();
-        int urgency = random.nextInt(3);
-        track(putAsync(now, item, urgency), done -> queueChecker.put(item), error -> {
+        track(now.putAsync(QueueChecker.bytes(item)), done -> queueChecker.put(item), error -> {
             if (error instanceof BatonException known && known.applied() == Applied.NO) {
                 queueChecker.refused(item);
             }
         });
     }
 
-    private CompletableFuture<String> putAsync(WorkQueue now, long item, int urgency) {
-        if (order == QueueOrder.PRIORITY) {
-            return now.putAsync(QueueChecker.bytes(item), urgency);
-        }
+    private Instant dueTime(byte[] item) {
+        int urgency = random.nextInt(3);
         long delayMillis =
                 urgency == 2 ? DAY_MILLIS : urgency * recipeWorkloads.workload.paceNanos() * 2 / SimContext.MILLI;
         Instant due = Instant.ofEpochMilli(System.currentTimeMillis() + delayMillis);
-        queueChecker.notBefore(item, due);
-        return now.putAsync(QueueChecker.bytes(item), due);
+        queueChecker.notBefore(QueueChecker.number(item), due);
+        return due;
     }
 
-    private void claimed(WorkItem work) {
-        long item = QueueChecker.number(work.data());
+    private void claimed(WorkItem<byte[]> work) {
+        long item = QueueChecker.number(work.value());
         ViolationError.unless(
                 queueChecker.isDue(item, Instant.ofEpochMilli(System.currentTimeMillis())),
                 "RECIPE",
@@ -117,7 +116,7 @@ final class WorkQueueWorkload extends RecipeProgram {
         }
     }
 
-    private void worked(WorkItem work, long item) {
+    private void worked(WorkItem<byte[]> work, long item) {
         if (random.oneIn(4)) {
             track(work.releaseAsync());
             return;
@@ -136,14 +135,14 @@ final class WorkQueueWorkload extends RecipeProgram {
 
     @Override
     void stop() {
-        WorkQueue now = queue;
+        WorkQueue<byte[]> now = queue;
         if (now != null) {
             feed(now);
         }
     }
 
     /** Adds items until each call that waits without a timeout has received one. */
-    private void feed(WorkQueue now) {
+    private void feed(WorkQueue<byte[]> now) {
         if (waitingForEver > 0 && !client().state().isFinal()) {
             put(now);
             soon(1, () -> feed(now));

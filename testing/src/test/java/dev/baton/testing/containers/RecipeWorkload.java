@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
+import dev.baton.client.DataCodec;
 import dev.baton.client.error.BatonException;
 import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.atomic.DistributedCounter;
@@ -112,7 +113,7 @@ final class RecipeWorkload {
 
     private boolean add(BatonClient client) throws InterruptedException {
         try {
-            DistributedCounter.on(client, "/workload/counter").add(1);
+            DistributedCounter.on(client, "/workload/counter").addAndGet(1);
             added.incrementAndGet();
             return true;
         } catch (BatonException e) {
@@ -126,7 +127,7 @@ final class RecipeWorkload {
             return true;
         }
         try {
-            SimpleQueue.on(client, "/workload/queue").put(item.getBytes(StandardCharsets.UTF_8));
+            SimpleQueue.on(client, "/workload/queue", DataCodec.BYTES).put(item.getBytes(StandardCharsets.UTF_8));
             queued.add(item);
             return true;
         } catch (BatonException e) {
@@ -180,7 +181,7 @@ final class RecipeWorkload {
         long count = DistributedCounter.on(client, "/workload/counter").get();
         assertThat(count).isBetween(added.get(), added.get() + perhapsAdded.get());
         List<String> taken = new ArrayList<>();
-        SimpleQueue queue = SimpleQueue.on(client, "/workload/queue");
+        SimpleQueue<byte[]> queue = SimpleQueue.on(client, "/workload/queue", DataCodec.BYTES);
         for (Optional<byte[]> item = queue.poll(); item.isPresent(); item = queue.poll()) {
             taken.add(new String(item.get(), StandardCharsets.UTF_8));
         }

@@ -195,6 +195,35 @@ public final class RecipeUtils {
     }
 
     /**
+     * Returns the result of a function for the result of a call. Unlike {@code thenApply}, a cancellation ends the call.
+     *
+     * @param undo receives a result of the call that arrives too late, for example a lock
+     */
+    public static <T, R> CompletableFuture<R> mapped(
+            CompletableFuture<T> call, Function<T, R> function, Consumer<R> undo) {
+        return cancelling(call, call.thenApply(function), undo);
+    }
+
+    /** Returns a future that completes as a dependent stage of a call does, and whose cancellation ends the call. */
+    public static <R> CompletableFuture<R> cancelling(
+            CompletableFuture<?> call, CompletableFuture<R> stage, Consumer<R> undo) {
+        CompletableFuture<R> result = new CompletableFuture<>();
+        stage.whenComplete((value, error) -> {
+            if (error != null) {
+                result.completeExceptionally(unwrapped(error));
+            } else if (!result.complete(value)) {
+                undo.accept(value);
+            }
+        });
+        result.whenComplete((value, error) -> {
+            if (error != null) {
+                call.cancel(false);
+            }
+        });
+        return result;
+    }
+
+    /**
      * Runs an action if a future has not completed after a time.
      *
      * @param onTimeout completes the future in its own way

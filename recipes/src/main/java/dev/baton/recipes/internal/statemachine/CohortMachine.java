@@ -38,7 +38,7 @@ public final class CohortMachine {
 
     private static final long NOBODY = -1;
 
-    private final int handOversMax;
+    private final int maxHandOvers;
     private final Deque<Long> waiting = new ArrayDeque<>();
     private Remote remote = Remote.NONE;
     private long holder = NOBODY;
@@ -48,10 +48,10 @@ public final class CohortMachine {
     /**
      * Creates a machine without members.
      *
-     * @param handOversMax how often the process passes the lock on before it releases the remote lock
+     * @param maxHandOvers how often the process passes the lock on before it releases the remote lock
      */
-    public CohortMachine(int handOversMax) {
-        this.handOversMax = handOversMax;
+    public CohortMachine(int maxHandOvers) {
+        this.maxHandOvers = maxHandOvers;
     }
 
     /** A member waits for the lock. */
@@ -113,7 +113,7 @@ public final class CohortMachine {
 
     private void settle(List<Output> out) {
         if (remote == Remote.HELD && holder == NOBODY) {
-            if (waiting.isEmpty() || handOvers >= handOversMax || recalled) {
+            if (waiting.isEmpty() || handOvers >= maxHandOvers || recalled) {
                 remote = Remote.RETURNING;
                 out.add(new Output.Return());
             } else {

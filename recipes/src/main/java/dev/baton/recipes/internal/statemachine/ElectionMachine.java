@@ -7,7 +7,7 @@ import java.util.List;
  * pauses while the process is unhealthy, after a resignation with a cooldown, and after {@link Input#STOP}. A run is
  * one participation. The next one begins when the node of the previous one is deleted.
  *
- * <p>The machine revokes each announced leadership once, before the removal of its node. Pure; the driver steps it with
+ * <p>The machine ends each announced leadership once, before the removal of its node. Pure; the driver steps it with
  * one input at a time.
  */
 public final class ElectionMachine {
@@ -45,8 +45,8 @@ public final class ElectionMachine {
         CONTEND,
         /** Announce the leadership. */
         ANNOUNCE,
-        /** Revoke the leadership, because of the latest input. */
-        REVOKE,
+        /** End the leadership, because of the latest input. */
+        END,
         /** End the run and remove its node. */
         WITHDRAW,
         /** Send {@link Input#PAUSE_OVER} after a pause. */
@@ -105,7 +105,7 @@ public final class ElectionMachine {
 
     private void lost(List<Output> out) {
         if (phase == Phase.LEADING) {
-            out.add(Output.REVOKE);
+            out.add(Output.END);
             phase = Phase.LEAVING;
         }
     }
@@ -128,7 +128,7 @@ public final class ElectionMachine {
 
     private void leave(List<Output> out) {
         if (phase == Phase.LEADING) {
-            out.add(Output.REVOKE);
+            out.add(Output.END);
         }
         phase = Phase.LEAVING;
         out.add(Output.WITHDRAW);

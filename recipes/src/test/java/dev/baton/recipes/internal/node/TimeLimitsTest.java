@@ -29,8 +29,6 @@ import dev.baton.recipes.lock.LockTimeoutException;
 import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.node.NodeValue;
-import dev.baton.recipes.queue.QueueEmptyException;
-import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.semaphore.DistributedSemaphore;
@@ -113,8 +111,7 @@ class TimeLimitsTest {
                 of(
                         "shared limit",
                         LockTimeoutException.class,
-                        c -> DistributedSemaphore.withSharedLimit(c, PATH, "/n", 1)
-                                .acquireAsync(1, BRIEF)),
+                        c -> DistributedSemaphore.open(c, PATH, "/n", 1).acquireAsync(1, BRIEF)),
                 of(
                         "double barrier",
                         DeadlineExceededException.class,
@@ -125,12 +122,12 @@ class TimeLimitsTest {
                         c -> DistributedCyclicBarrier.on(c, PATH, 2).awaitAsync(BRIEF)),
                 of(
                         "simple queue",
-                        QueueEmptyException.class,
-                        c -> SimpleQueue.on(c, PATH).takeAsync(BRIEF)),
+                        DeadlineExceededException.class,
+                        c -> SimpleQueue.on(c, PATH, DataCodec.BYTES).takeAsync(BRIEF)),
                 of(
                         "work queue",
-                        QueueEmptyException.class,
-                        c -> WorkQueue.on(c, PATH, QueueOrder.ARRIVAL).takeAsync(BRIEF)),
+                        DeadlineExceededException.class,
+                        c -> WorkQueue.on(c, PATH, DataCodec.BYTES).takeAsync(BRIEF)),
                 of(
                         "setting a barrier",
                         DeadlineExceededException.class,
@@ -146,7 +143,7 @@ class TimeLimitsTest {
                 of(
                         "counter",
                         DeadlineExceededException.class,
-                        c -> DistributedCounter.on(c, PATH).addAsync(1)),
+                        c -> DistributedCounter.on(c, PATH).addAndGetAsync(1)),
                 of(
                         "value",
                         DeadlineExceededException.class,

@@ -20,7 +20,7 @@ class ElectionMachineTest {
         assertThat(tell(Input.START)).containsExactly(Output.CONTEND);
         assertThat(tell(Input.ADMITTED)).containsExactly(Output.ANNOUNCE);
         assertThat(machine.isLeading()).isTrue();
-        assertThat(tell(Input.STOP)).containsExactly(Output.REVOKE, Output.WITHDRAW);
+        assertThat(tell(Input.STOP)).containsExactly(Output.END, Output.WITHDRAW);
         assertThat(tell(Input.FINISHED)).isEmpty();
         assertThat(tell(Input.START)).isEmpty();
     }
@@ -29,7 +29,7 @@ class ElectionMachineTest {
     void takesPartAgainAfterALossWhenItsNodeIsGone() {
         tell(Input.START);
         tell(Input.ADMITTED);
-        assertThat(tell(Input.LOST)).containsExactly(Output.REVOKE);
+        assertThat(tell(Input.LOST)).containsExactly(Output.END);
         assertThat(tell(Input.FINISHED)).containsExactly(Output.CONTEND);
     }
 
@@ -37,7 +37,7 @@ class ElectionMachineTest {
     void coolsDownAfterAResignation() {
         tell(Input.START);
         tell(Input.ADMITTED);
-        assertThat(tell(Input.RESIGN)).containsExactly(Output.REVOKE, Output.WITHDRAW);
+        assertThat(tell(Input.RESIGN)).containsExactly(Output.END, Output.WITHDRAW);
         assertThat(tell(Input.FINISHED)).isEmpty();
         assertThat(tell(Input.COOLED_DOWN)).containsExactly(Output.CONTEND);
         assertThat(tell(Input.RESIGN))
@@ -60,7 +60,7 @@ class ElectionMachineTest {
     void leavesAfterARequestForRevocation() {
         tell(Input.START);
         tell(Input.ADMITTED);
-        assertThat(tell(Input.REVOCATION_REQUESTED)).containsExactly(Output.REVOKE, Output.WITHDRAW);
+        assertThat(tell(Input.REVOCATION_REQUESTED)).containsExactly(Output.END, Output.WITHDRAW);
     }
 
     @Test
@@ -87,7 +87,7 @@ class ElectionMachineTest {
     }
 
     /**
-     * Tests every order of inputs. No run begins while another one is alive. The machine announces and revokes
+     * Tests every order of inputs. No run begins while another one is alive. The machine announces and ends
      * leaderships in turn. A healthy participant without a cooldown leads in the end.
      */
     @Test
@@ -183,7 +183,7 @@ class ElectionMachineTest {
                             .isFalse();
                     announced = true;
                 }
-                case REVOKE -> {
+                case END -> {
                     assertThat(announced).as("%s", history).isTrue();
                     announced = false;
                 }

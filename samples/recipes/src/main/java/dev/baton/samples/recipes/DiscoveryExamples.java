@@ -34,12 +34,10 @@ final class DiscoveryExamples {
         // tag::discovery[]
         ServiceDiscovery discovery = ServiceDiscovery.on(client, "/services");
         ServiceRegistration mine = discovery.register(ServiceInstance.of("orders", "orders-1", "10.0.0.7", 8080));
-        ServiceView payments = discovery.view("payments");
-        payments.awaitReady(Duration.ofSeconds(5)); // once, when the program starts
-        LoadBalancer balancer = LoadBalancer.of(payments, LoadBalancingPolicy.powerOfTwoChoices());
+        LoadBalancer balancer = discovery.loadBalancer("payments", LoadBalancingPolicy.powerOfTwoChoices());
         String reply = balancer.call(instance -> post(instance.uri(), "order 17"));
         // end::discovery[]
-        payments.close();
+        balancer.close();
         mine.close();
     }
 
@@ -53,7 +51,7 @@ final class DiscoveryExamples {
         // tag::zones[]
         LoadBalancingPolicy near = LoadBalancingPolicy.zoneAware("eu-1a", 2, LoadBalancingPolicy.powerOfTwoChoices());
         OutlierOptions strict =
-                OutlierOptions.DEFAULT.withConsecutiveFailures(3).withEjectedFractionMax(0.3);
+                OutlierOptions.DEFAULT.withConsecutiveFailures(3).withMaxEjectedFraction(0.3);
         LoadBalancer balancer = LoadBalancer.of(payments, near, strict);
         // end::zones[]
         asynchronousCall(balancer);

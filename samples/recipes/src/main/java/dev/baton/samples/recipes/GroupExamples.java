@@ -60,7 +60,7 @@ final class GroupExamples {
             }
 
             @Override
-            public CompletionStage<Void> onRevoked(Partition partition, boolean lost) {
+            public CompletionStage<Void> onEnded(Partition partition, boolean lost) {
                 return stop(partition.name()); // another member starts after this completes
             }
         };

@@ -40,7 +40,7 @@ final class NodeRecipeExamples {
     void counter() throws InterruptedException {
         // tag::counter[]
         DistributedCounter orders = DistributedCounter.on(client, "/counters/orders");
-        long number = orders.add(1);
+        long number = orders.addAndGet(1);
         // end::counter[]
     }
 
@@ -49,7 +49,7 @@ final class NodeRecipeExamples {
         NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.UTF_8);
         ListenerRegistration changes = banner.addListener(text -> show(text.orElse("")));
         banner.set("closed today");
-        banner.update(text -> text.orElse("") + "!");
+        banner.updateAndGet(text -> text.orElse("") + "!");
         // end::nodeValue[]
         changes.close();
     }
@@ -122,21 +122,21 @@ final class NodeRecipeExamples {
 
     void simpleQueue() throws InterruptedException {
         // tag::simpleQueue[]
-        SimpleQueue queue = SimpleQueue.on(client, "/queues/greetings");
-        queue.put("hello".getBytes(UTF_8));
-        byte[] item = queue.take(Duration.ofSeconds(10));
+        SimpleQueue<String> queue = SimpleQueue.on(client, "/queues/greetings", DataCodec.UTF_8);
+        queue.put("hello");
+        String item = queue.take(Duration.ofSeconds(10));
         // end::simpleQueue[]
         // tag::bound[]
-        SimpleQueue bounded = SimpleQueue.on(client, "/queues/greetings", 5_000);
+        SimpleQueue<String> bounded = SimpleQueue.on(client, "/queues/greetings", DataCodec.UTF_8, 5_000);
         int waiting = bounded.size();
         // end::bound[]
     }
 
     void consumer() throws InterruptedException {
         // tag::consumer[]
-        WorkQueue mails = WorkQueue.on(client, "/queues/mails");
-        mails.put("welcome".getBytes(UTF_8));
-        WorkQueueConsumer consumer = mails.consume(4, item -> send(item.data())); // four at a time
+        WorkQueue<String> mails = WorkQueue.on(client, "/queues/mails", DataCodec.UTF_8);
+        mails.put("welcome");
+        WorkQueueConsumer consumer = mails.consume(4, item -> send(item.value())); // four at a time
         // end::consumer[]
         // tag::consumerClose[]
         consumer.close(Duration.ofSeconds(20)); // when the service stops: waits for running handlers
@@ -145,20 +145,21 @@ final class NodeRecipeExamples {
 
     void workQueue() throws InterruptedException {
         // tag::workQueue[]
-        WorkQueue jobs = WorkQueue.on(client, "/queues/jobs", QueueOrder.PRIORITY);
-        jobs.put("urgent".getBytes(UTF_8), 1);
-        try (WorkItem job = jobs.take(Duration.ofSeconds(10))) {
-            work(job.data().length > 0);
+        QueueOrder<String> urgentFirst = QueueOrder.priority(job -> job.startsWith("urgent") ? 1 : 7);
+        WorkQueue<String> jobs = WorkQueue.on(client, "/queues/jobs", DataCodec.UTF_8, urgentFirst);
+        jobs.put("urgent: restart");
+        try (WorkItem<String> job = jobs.take(Duration.ofSeconds(10))) {
+            work(job.value().startsWith("urgent"));
             job.ack(); // without it, close() releases the item
         }
         // end::workQueue[]
         // tag::remove[]
-        List<String> ids = jobs.putAll(List.of("x".getBytes(UTF_8), "y".getBytes(UTF_8)), 7);
+        List<String> ids = jobs.putAll(List.of("x", "y"));
         boolean removed = jobs.remove(ids.get(1)); // false if a consumer has claimed the item
         // end::remove[]
         // tag::workQueueOptions[]
-        WorkQueueOptions options = WorkQueueOptions.of(QueueOrder.PRIORITY).withItemsMax(5_000);
-        WorkQueue bounded = WorkQueue.on(client, "/queues/jobs", options);
+        WorkQueueOptions<String> options = WorkQueueOptions.of(urgentFirst).withMaxItems(5_000);
+        WorkQueue<String> bounded = WorkQueue.on(client, "/queues/jobs", DataCodec.UTF_8, options);
         int open = bounded.size(); // includes claimed items
         // end::workQueueOptions[]
         work(removed);
@@ -166,17 +167,19 @@ final class NodeRecipeExamples {
 
     WorkQueueConsumer retries() {
         // tag::retries[]
-        WorkQueue mails = WorkQueue.on(client, "/queues/retried", QueueOrder.DELAY);
-        WorkQueue failed = WorkQueue.on(client, "/queues/failed");
+        QueueOrder<String> dueAtOnce = QueueOrder.delay(mail -> Instant.now());
+        WorkQueue<String> mails = WorkQueue.on(client, "/queues/retried", DataCodec.UTF_8, dueAtOnce);
+        WorkQueue<String> failed = WorkQueue.on(client, "/queues/failed", DataCodec.UTF_8);
         WorkQueueConsumer consumer = mails.consume(4, mail -> {
-            byte[] data = mail.data(); // the first byte counts the failures
+            String[] parts = mail.value().split(":", 2); // the number of failures, and the text
             try {
-                send(data);
+                send(parts[1]);
             } catch (IllegalStateException failure) {
-                if (++data[0] < 5) {
-                    mail.postpone(data, Instant.now().plusSeconds(1L << data[0]));
+                int failures = Integer.parseInt(parts[0]) + 1;
+                if (failures < 5) {
+                    mail.postpone(failures + ":" + parts[1], Instant.now().plusSeconds(1L << failures));
                 } else {
-                    failed.put(data); // for a person to look at
+                    failed.put(failures + ":" + parts[1]); // for a person to look at
                 }
             }
         });
@@ -184,8 +187,8 @@ final class NodeRecipeExamples {
         return consumer;
     }
 
-    private static void send(byte[] mail) {
-        if (mail[mail.length - 1] == 0) {
+    private static void send(String mail) {
+        if (mail.isEmpty()) {
             throw new IllegalStateException("cannot be sent");
         }
     }

@@ -178,15 +178,14 @@ final class RecipeExamples {
 
     void semaphore() throws InterruptedException {
         // tag::semaphore[]
-        DistributedSemaphore reports =
-                DistributedSemaphore.withSharedLimit(client, "/limits/reports", "/limits/reports-max", 3);
+        DistributedSemaphore reports = DistributedSemaphore.open(client, "/limits/reports", "/limits/reports-max", 3);
         try (Permits permits = reports.acquire(1, Duration.ofSeconds(10))) {
             store.read();
         }
-        reports.setPermitsMax(5); // for all clients
+        reports.setMaxPermits(5); // for all clients
         // end::semaphore[]
         // tag::permits[]
-        System.out.println(reports.permitsTaken() + " of " + reports.permitsMax());
+        System.out.println(reports.permitsTaken() + " of " + reports.maxPermits());
         for (LockParticipant participant : reports.participants()) {
             System.out.println(participant.owner() + " since " + participant.since());
         }

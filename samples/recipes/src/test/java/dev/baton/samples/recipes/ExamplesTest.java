@@ -129,11 +129,12 @@ class ExamplesTest {
 
     @Test
     void anItemThatAlwaysFailsIsPostponedAndThenMoved(BatonClient client) throws Exception {
-        try (WorkQueue mails = WorkQueue.on(client, "/queues/retried", QueueOrder.DELAY);
-                WorkQueue failed = WorkQueue.on(client, "/queues/failed");
+        try (WorkQueue<String> mails = WorkQueue.on(
+                        client, "/queues/retried", DataCodec.UTF_8, QueueOrder.delay(mail -> Instant.EPOCH));
+                WorkQueue<String> failed = WorkQueue.on(client, "/queues/failed", DataCodec.UTF_8);
                 WorkQueueConsumer consumer = new NodeRecipeExamples(client).retries()) {
-            mails.put(new byte[] {3, 0}, Instant.EPOCH);
-            assertThat(failed.take(Duration.ofSeconds(90)).data()).containsExactly(5, 0);
+            mails.put("3:");
+            assertThat(failed.take(Duration.ofSeconds(90)).value()).isEqualTo("5:");
             assertThat(consumer).isNotNull();
         }
     }

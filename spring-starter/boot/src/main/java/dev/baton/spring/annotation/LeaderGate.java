@@ -40,7 +40,7 @@ final class LeaderGate {
             events.onGranted(latch);
             // normally the latch interrupts this thread first, but a listener can have cleared the interrupt
             CountDownLatch revoked = new CountDownLatch(1);
-            leadership.revoked().thenRun(revoked::countDown);
+            leadership.ended().thenRun(revoked::countDown);
             revoked.await();
         } finally {
             setCurrent(null);

@@ -18,9 +18,9 @@ import org.springframework.util.unit.DataSize;
  * @param operationTimeout Default timeout of requests.
  * @param closeTimeout Time in which the server must confirm the end of the session when the client closes.
  * @param backoff Pause after the client has tried all servers without success.
- * @param inFlightMax Largest number of requests without a reply.
- * @param overloadPolicy Whether a request fails or waits if baton.in-flight-max requests have no reply yet.
- * @param frameSizeMax Size of the largest request and reply. Corresponds to jute.maxbuffer of ZooKeeper.
+ * @param maxInFlight Largest number of requests without a reply.
+ * @param overloadPolicy Whether a request fails or waits if baton.max-in-flight requests have no reply yet.
+ * @param maxFrameSize Size of the largest request and reply. Corresponds to jute.maxbuffer of ZooKeeper.
  * @param readOnlyAllowed Whether the client also connects to a server that has no quorum and only serves reads.
  * @param shuffleServers Whether the client tries the servers in random order. This distributes the clients over the
  *     servers.
@@ -37,9 +37,9 @@ public record BatonProperties(
         @DefaultValue("15s") Duration operationTimeout,
         @DefaultValue("2s") Duration closeTimeout,
         @DefaultValue Backoff backoff,
-        @DefaultValue("8192") int inFlightMax,
+        @DefaultValue("8192") int maxInFlight,
         @DefaultValue("fail") OverloadPolicy overloadPolicy,
-        @DefaultValue("1048575B") DataSize frameSizeMax,
+        @DefaultValue("1048575B") DataSize maxFrameSize,
         @DefaultValue("false") boolean readOnlyAllowed,
         @DefaultValue("true") boolean shuffleServers,
         @DefaultValue List<Auth> auth,

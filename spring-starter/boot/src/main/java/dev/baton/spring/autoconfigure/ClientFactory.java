@@ -39,13 +39,13 @@ final class ClientFactory {
                 "backoff",
                 backoff.min() + " to " + backoff.max(),
                 o -> o.withBackoff(backoff.min(), backoff.max()));
-        options = set(options, "in-flight-max", p.inFlightMax(), o -> o.withInFlightMax(p.inFlightMax()));
+        options = set(options, "max-in-flight", p.maxInFlight(), o -> o.withMaxInFlight(p.maxInFlight()));
         options = set(
                 options,
-                "frame-size-max",
-                p.frameSizeMax(),
-                o -> o.withFrameBytesMax(
-                        (int) Math.min(Integer.MAX_VALUE, p.frameSizeMax().toBytes())));
+                "max-frame-size",
+                p.maxFrameSize(),
+                o -> o.withMaxFrameBytes(
+                        (int) Math.min(Integer.MAX_VALUE, p.maxFrameSize().toBytes())));
         options = options.withOverloadPolicy(p.overloadPolicy())
                 .withReadOnlyAllowed(p.readOnlyAllowed())
                 .withShuffledServers(p.shuffleServers());

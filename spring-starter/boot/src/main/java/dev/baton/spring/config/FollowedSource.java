@@ -2,7 +2,9 @@ package dev.baton.spring.config;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.cache.TreeCache;
+import dev.baton.client.cache.TreeCacheListener;
 import dev.baton.client.stream.Freshness;
+import dev.baton.client.stream.StreamItem;
 import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigSubscriber;
@@ -50,12 +52,20 @@ interface FollowedSource extends AutoCloseable {
         Znodes(BatonClient client, String root, Supplier<CompletableFuture<Void>> refresh) {
             this.root = root;
             this.cache = TreeCache.open(client, root);
-            cache.addListener(item -> {
-                var unused = refresh.get();
+            cache.addListener(new TreeCacheListener() {
+                @Override
+                public void onChange(StreamItem.Change change) {
+                    var unused = refresh.get();
+                }
+
+                @Override
+                public void onResynced(StreamItem.Resynced resynced) {
+                    var unused = refresh.get();
+                }
             });
         }
 
-        /** A copy that is not live can be incomplete. A further item arrives when it is live again. */
+        /** A copy that is not live can be incomplete. The listener refreshes when it is live again. */
         @Override
         public Optional<Map<String, String>> latest() {
             return cache.freshness().level() == Freshness.Level.LIVE

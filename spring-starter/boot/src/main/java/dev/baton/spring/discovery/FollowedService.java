@@ -63,7 +63,7 @@ final class FollowedService implements AutoCloseable {
         Integer secure = instance.sslPort();
         int port = Objects.requireNonNullElse(secure == null ? instance.port() : secure, 0);
         return new DefaultServiceInstance(
-                instance.id(), instance.name(), instance.address(), port, secure != null, metadata);
+                instance.id(), instance.name(), instance.host(), port, secure != null, metadata);
     }
 
     @Override

@@ -285,8 +285,8 @@ class BatonAutoConfigurationTest {
         wrong("baton.operation-timeout=-1s", "baton.operation-timeout=PT-1S");
         wrong("baton.close-timeout=2d", "baton.close-timeout=PT48H");
         wrong("baton.backoff.max=1ms", "baton.backoff=PT0.05S to PT0.001S");
-        wrong("baton.in-flight-max=0", "baton.in-flight-max=0");
-        wrong("baton.frame-size-max=1B", "baton.frame-size-max=1B");
+        wrong("baton.max-in-flight=0", "baton.max-in-flight=0");
+        wrong("baton.max-frame-size=1B", "baton.max-frame-size=1B");
         wrong("baton.auth[0].scheme=digest", "baton.auth[0].credentials: the property is missing");
     }
 

@@ -31,9 +31,9 @@ class ClientFactoryTest {
                 Map.entry("baton.close-timeout", "4s"),
                 Map.entry("baton.backoff.min", "3s"),
                 Map.entry("baton.backoff.max", "8s"),
-                Map.entry("baton.in-flight-max", "9"),
+                Map.entry("baton.max-in-flight", "9"),
                 Map.entry("baton.overload-policy", "await"),
-                Map.entry("baton.frame-size-max", "2MB"),
+                Map.entry("baton.max-frame-size", "2MB"),
                 Map.entry("baton.read-only-allowed", "true"),
                 Map.entry("baton.shuffle-servers", "false"),
                 Map.entry("baton.auth[0].credentials", "user:secret"),
@@ -46,11 +46,11 @@ class ClientFactoryTest {
         assertThat(options.connectTimeout()).isEqualTo(Duration.ofSeconds(6));
         assertThat(options.operationTimeout()).isEqualTo(Duration.ofSeconds(5));
         assertThat(options.closeTimeout()).isEqualTo(Duration.ofSeconds(4));
-        assertThat(options.backoffMin()).isEqualTo(Duration.ofSeconds(3));
-        assertThat(options.backoffMax()).isEqualTo(Duration.ofSeconds(8));
-        assertThat(options.inFlightMax()).isEqualTo(9);
+        assertThat(options.minBackoff()).isEqualTo(Duration.ofSeconds(3));
+        assertThat(options.maxBackoff()).isEqualTo(Duration.ofSeconds(8));
+        assertThat(options.maxInFlight()).isEqualTo(9);
         assertThat(options.overloadPolicy()).isEqualTo(OverloadPolicy.AWAIT);
-        assertThat(options.frameBytesMax()).isEqualTo(2 << 20);
+        assertThat(options.maxFrameBytes()).isEqualTo(2 << 20);
         assertThat(options.readOnlyAllowed()).isTrue();
         assertThat(options.shuffledServers()).isFalse();
         assertThat(options.auth())

@@ -13,10 +13,8 @@ import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
 import dev.baton.recipes.barrier.DoubleBarrierEntry;
 import dev.baton.recipes.discovery.LoadBalancer;
-import dev.baton.recipes.discovery.LoadBalancingPolicy;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
-import dev.baton.recipes.discovery.ServiceView;
 import dev.baton.recipes.group.Membership;
 import dev.baton.recipes.group.ProcessGroup;
 import dev.baton.recipes.leader.LeaderLatch;
@@ -25,7 +23,6 @@ import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.node.NodeValue;
 import dev.baton.recipes.node.PersistentNode;
-import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.semaphore.DistributedSemaphore;
@@ -128,7 +125,7 @@ final class WithBaton {
     void atomicLong() throws InterruptedException {
         // tag::atomicLong[]
         DistributedCounter orders = DistributedCounter.on(client, "/counters/orders");
-        shop.log("orders: " + orders.add(1));
+        shop.log("orders: " + orders.addAndGet(1));
         // end::atomicLong[]
     }
 
@@ -143,14 +140,14 @@ final class WithBaton {
         // tag::sharedValue[]
         NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.UTF_8);
         shop.log(banner.get().orElse("open"));
-        banner.update(text -> "closed");
+        banner.updateAndGet(text -> "closed");
         // end::sharedValue[]
     }
 
     void cache() {
         // tag::cache[]
         TreeCache cache = TreeCache.open(client, "/settings");
-        cache.addListener(item -> shop.log(item.toString()));
+        cache.addListener(change -> shop.log(change.toString()));
         // end::cache[]
         cache.close();
     }
@@ -174,19 +171,19 @@ final class WithBaton {
 
     void simpleQueue() throws InterruptedException {
         // tag::simpleQueue[]
-        SimpleQueue queue = SimpleQueue.on(client, "/queues/parcels");
-        queue.put("parcel 1".getBytes(UTF_8));
-        byte[] parcel = queue.take(Duration.ofSeconds(10));
+        SimpleQueue<String> queue = SimpleQueue.on(client, "/queues/parcels", DataCodec.UTF_8);
+        queue.put("parcel 1");
+        String parcel = queue.take(Duration.ofSeconds(10));
         // end::simpleQueue[]
-        shop.log(new String(parcel, UTF_8));
+        shop.log(parcel);
         queue.close();
     }
 
     void workQueue() throws InterruptedException {
         // tag::workQueue[]
-        WorkQueue queue = WorkQueue.on(client, "/queues/orders", QueueOrder.ARRIVAL);
-        queue.consume(1, item -> shop.ship(new String(item.data(), UTF_8)));
-        queue.put("order 1".getBytes(UTF_8));
+        WorkQueue<String> queue = WorkQueue.on(client, "/queues/orders", DataCodec.UTF_8);
+        queue.consume(1, item -> shop.ship(item.value()));
+        queue.put("order 1");
         // end::workQueue[]
         queue.close();
     }
@@ -195,9 +192,7 @@ final class WithBaton {
         // tag::discovery[]
         ServiceDiscovery discovery = ServiceDiscovery.on(client, "/services");
         discovery.register(ServiceInstance.of("prices", "10.0.0.7", 8080)).awaitRegistered(TIMEOUT);
-        ServiceView view = discovery.view("prices");
-        view.awaitReady(TIMEOUT);
-        LoadBalancer prices = LoadBalancer.of(view, LoadBalancingPolicy.roundRobin());
+        LoadBalancer prices = discovery.loadBalancer("prices");
         String price = prices.call(instance -> shop.call(instance.uri()));
         // end::discovery[]
         shop.log(price);

@@ -8,14 +8,11 @@ import dev.baton.client.cache.TreeCache;
 import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.discovery.LoadBalancer;
-import dev.baton.recipes.discovery.LoadBalancingPolicy;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
-import dev.baton.recipes.discovery.ServiceView;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.node.NodeValue;
-import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.recipes.queue.WorkQueue;
 import java.time.Duration;
 import java.util.Optional;
@@ -83,9 +80,7 @@ final class TenTasks {
         ServiceDiscovery discovery = ServiceDiscovery.on(client, "/services");
         discovery.register(ServiceInstance.of("prices", "10.0.0.7", 8080)).awaitRegistered(Duration.ofSeconds(10));
 
-        ServiceView view = discovery.view("prices");
-        view.awaitReady(Duration.ofSeconds(10));
-        LoadBalancer prices = LoadBalancer.of(view, LoadBalancingPolicy.roundRobin());
+        LoadBalancer prices = discovery.loadBalancer("prices");
         String answer = prices.call(instance -> "GET " + instance.uri());
         // end::taskService[]
         ledger.log(answer);
@@ -93,10 +88,9 @@ final class TenTasks {
 
     AutoCloseable consumer() throws InterruptedException {
         // tag::taskQueue[]
-        WorkQueue orders = WorkQueue.on(client, "/queues/orders", QueueOrder.ARRIVAL);
-        orders.put("order 1".getBytes(UTF_8));
-        AutoCloseable consumer =
-                orders.consume(4, item -> ledger.append(item.fencingToken(), new String(item.data(), UTF_8)));
+        WorkQueue<String> orders = WorkQueue.on(client, "/queues/orders", DataCodec.UTF_8);
+        orders.put("order 1");
+        AutoCloseable consumer = orders.consume(4, item -> ledger.append(item.fencingToken(), item.value()));
         // end::taskQueue[]
         return consumer;
     }
@@ -114,7 +108,7 @@ final class TenTasks {
     TreeCache cache() {
         // tag::taskCache[]
         TreeCache settings = TreeCache.open(client, "/settings");
-        settings.addListener(item -> ledger.log("changed: " + item));
+        settings.addListener(change -> ledger.log("changed: " + change.path()));
         settings.get("/settings/banner").ifPresent(node -> ledger.log(new String(node.data(), UTF_8)));
         // end::taskCache[]
         return settings;

@@ -96,7 +96,7 @@ class WithBaton {
 
     void counter() throws InterruptedException {
         // tag::counter[]
-        long visitor = DistributedCounter.on(client, "/counters/visitors").add(1);
+        long visitor = DistributedCounter.on(client, "/counters/visitors").addAndGet(1);
         // end::counter[]
         orders.show("visitor " + visitor);
     }

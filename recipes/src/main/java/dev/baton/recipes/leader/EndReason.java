@@ -1,7 +1,7 @@
 package dev.baton.recipes.leader;
 
 /** The reason why a leadership has ended. */
-public enum RevokedReason {
+public enum EndReason {
     /** The leader called {@link LeaderLatch#resign}, or its {@link LeaderTask} has returned or failed. */
     RESIGNED,
     /** The health check of {@link LeaderOptions#withHealthCheck} failed. */
