@@ -25,6 +25,7 @@ module dev.baton.server {
     requires static org.jspecify;
 
     exports dev.baton.server;
+    exports dev.baton.server.options;
     exports dev.baton.server.internal to
             dev.baton.testing;
 

@@ -3,8 +3,7 @@
  *
  * <ul>
  *   <li>{@link dev.baton.server.BatonServer} is one running server.
- *   <li>{@link dev.baton.server.ServerOptions} holds its settings, and {@link dev.baton.server.OptionTable} lists all
- *       options.
+ *   <li>{@link dev.baton.server.options.ServerOptions} holds its settings.
  *   <li>{@link dev.baton.server.ensemble.EnsembleConfig} lists the members, if the server is one of an ensemble.
  * </ul>
  *

@@ -7,6 +7,12 @@ import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.data.ErrorCode;
 import dev.baton.data.Perms;
+import dev.baton.server.options.AuthOptions;
+import dev.baton.server.options.AuthenticationProvider;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.SecurityOptions;
+import dev.baton.server.options.ServerOptions;
 import dev.baton.wire.op.Auth;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Exists;
@@ -144,7 +150,7 @@ class AuthenticationProviderTest {
     @ParameterizedTest
     @CsvSource({
         "org.example.Missing, has no such class",
-        "java.lang.String, does not implement dev.baton.server.AuthenticationProvider",
+        "java.lang.String, does not implement dev.baton.server.options.AuthenticationProvider",
         "dev.baton.server.AuthenticationProviderTest$Impostor, its scheme is 'digest'",
         "org.apache.zookeeper.server.auth.ProviderRegistry, has no such class"
     })

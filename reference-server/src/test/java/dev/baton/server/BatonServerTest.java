@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.data.Perms;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import dev.baton.server.storage.StorageException;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.op.CloseSession;

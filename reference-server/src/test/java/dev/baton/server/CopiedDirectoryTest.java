@@ -3,6 +3,9 @@ package dev.baton.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
+import dev.baton.server.start.DirectoryOwner;
 import dev.baton.server.storage.StorageException;
 import dev.baton.wire.op.Reconfig;
 import java.io.IOException;

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.data.ErrorCode;
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import dev.baton.wire.op.GetData;
 import dev.baton.wire.op.Reconfig;
 import java.io.IOException;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import dev.baton.server.storage.StorageException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package dev.baton.server;
 
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOption;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

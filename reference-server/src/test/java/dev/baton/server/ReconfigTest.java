@@ -9,6 +9,8 @@ import dev.baton.data.ErrorCode;
 import dev.baton.server.ServerStatus.Role;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import dev.baton.wire.op.Auth;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Exists;

@@ -7,6 +7,8 @@ import dev.baton.data.Acl;
 import dev.baton.server.backup.Backup;
 import dev.baton.server.backup.History;
 import dev.baton.server.backup.Restore;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Delete;
 import java.io.IOException;

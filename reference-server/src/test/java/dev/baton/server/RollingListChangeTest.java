@@ -3,6 +3,8 @@ package dev.baton.server;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

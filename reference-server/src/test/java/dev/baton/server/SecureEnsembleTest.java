@@ -3,6 +3,9 @@ package dev.baton.server;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.baton.server.options.PeerOptions;
+import dev.baton.server.options.SecurityOptions;
+import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

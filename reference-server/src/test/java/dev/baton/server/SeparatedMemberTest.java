@@ -3,6 +3,7 @@ package dev.baton.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.baton.server.options.OptionTable;
 import dev.baton.server.storage.StorageException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;

@@ -1,5 +1,7 @@
 package dev.baton.server;
 
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import java.nio.file.Path;
 
 /** Provides options for test servers with free ports and small files. */

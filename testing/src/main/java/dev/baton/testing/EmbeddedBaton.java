@@ -1,8 +1,8 @@
 package dev.baton.testing;
 
 import dev.baton.server.BatonServer;
-import dev.baton.server.OptionTable;
-import dev.baton.server.ServerOptions;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,7 +65,7 @@ public final class EmbeddedBaton extends EmbeddedMember implements TestEnsemble 
      *
      * @param change receives the options described above and returns the options for the start. {@link #close()} does
      *     not delete a data directory that it sets.
-     * @throws dev.baton.server.InvalidOptionException if the options contradict each other
+     * @throws dev.baton.server.options.InvalidOptionException if the options contradict each other
      * @throws UncheckedIOException if the server cannot bind its port or write its directory
      */
     public static EmbeddedBaton start(UnaryOperator<ServerOptions> change) {

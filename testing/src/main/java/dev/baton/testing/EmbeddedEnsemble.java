@@ -1,8 +1,8 @@
 package dev.baton.testing;
 
 import com.google.errorprone.annotations.CheckReturnValue;
-import dev.baton.server.OptionTable;
-import dev.baton.server.ServerOptions;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -1,6 +1,6 @@
 package dev.baton.testing;
 
-import dev.baton.server.ServerOptions;
+import dev.baton.server.options.ServerOptions;
 import java.time.Duration;
 
 /** The faults of a server in this process. */

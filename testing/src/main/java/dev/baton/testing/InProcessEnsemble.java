@@ -2,12 +2,12 @@ package dev.baton.testing;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.server.BatonServer;
-import dev.baton.server.OptionTable;
 import dev.baton.server.PortReservation;
-import dev.baton.server.ServerOptions;
 import dev.baton.server.ServerStatus;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

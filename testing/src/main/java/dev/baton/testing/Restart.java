@@ -1,7 +1,7 @@
 package dev.baton.testing;
 
 import dev.baton.server.BatonServer;
-import dev.baton.server.ServerOptions;
+import dev.baton.server.options.ServerOptions;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.util.concurrent.TimeUnit;

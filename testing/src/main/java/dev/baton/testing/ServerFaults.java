@@ -1,8 +1,8 @@
 package dev.baton.testing;
 
 import dev.baton.server.BatonServer;
-import dev.baton.server.ServerOptions;
 import dev.baton.server.internal.FaultHooks;
+import dev.baton.server.options.ServerOptions;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

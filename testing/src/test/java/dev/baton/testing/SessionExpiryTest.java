@@ -7,7 +7,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.data.CreateMode;
-import dev.baton.server.OptionTable;
+import dev.baton.server.options.OptionTable;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -1,8 +1,8 @@
 package dev.baton.cli.config;
 
-import dev.baton.server.OptionTable;
-import dev.baton.server.ServerOption;
 import dev.baton.server.file.ConfigText;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOption;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;

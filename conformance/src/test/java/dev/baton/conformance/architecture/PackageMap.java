@@ -28,8 +28,19 @@ record PackageMap(String root) {
             "verify");
 
     /** Packages of the server with I/O, threads or clocks. */
-    private static final List<String> SERVER_WORLD =
-            List.of("net", "driver", "file", "backup", "config", "console", "main", "admin", "metrics", "internal");
+    private static final List<String> SERVER_WORLD = List.of(
+            "net",
+            "driver",
+            "file",
+            "backup",
+            "config",
+            "console",
+            "main",
+            "admin",
+            "metrics",
+            "internal",
+            "options",
+            "start");
 
     String[] all(List<String> names) {
         return names.stream().map(name -> root + "." + name).toArray(String[]::new);
@@ -113,6 +124,7 @@ record PackageMap(String root) {
                 "recipes.config",
                 "server",
                 "server.ensemble",
+                "server.options",
                 "testing",
                 "testing.containers",
                 "testing.history"));

@@ -2,9 +2,9 @@ package dev.baton.conformance.ecosystem;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.server.InvalidOptionException;
-import dev.baton.server.OptionTable;
 import dev.baton.server.config.ConfigLoader;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.OptionTable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;

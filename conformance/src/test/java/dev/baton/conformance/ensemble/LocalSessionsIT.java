@@ -10,7 +10,7 @@ import dev.baton.conformance.harness.EnsembleUnderTest;
 import dev.baton.conformance.harness.EnsembleUnderTest.Part;
 import dev.baton.conformance.harness.FourLetterWords;
 import dev.baton.conformance.harness.ServerLogs;
-import dev.baton.server.OptionTable;
+import dev.baton.server.options.OptionTable;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.InProcessEnsemble;
 import java.io.IOException;

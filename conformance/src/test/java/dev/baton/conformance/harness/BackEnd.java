@@ -1,7 +1,7 @@
 package dev.baton.conformance.harness;
 
-import dev.baton.server.OptionTable;
 import dev.baton.server.file.SessionSecret;
+import dev.baton.server.options.OptionTable;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.simulation.hosted.TestHost;
 import dev.baton.testing.InProcessEnsemble;

@@ -72,7 +72,7 @@ class ModulesIT {
                             "dev.baton.recipes.queue",
                             "dev.baton.recipes.semaphore"),
             "dev.baton.server.core", Set.of("dev.baton.server.ensemble"),
-            "dev.baton.server", Set.of("dev.baton.server"));
+            "dev.baton.server", Set.of("dev.baton.server", "dev.baton.server.options"));
 
     private static final List<Class<?>> LIBRARIES = List.of(
             EventExecutor.class,

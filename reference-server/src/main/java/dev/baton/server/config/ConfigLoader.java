@@ -1,16 +1,18 @@
 package dev.baton.server.config;
 
-import dev.baton.server.AuthOptions;
-import dev.baton.server.InvalidOptionException;
-import dev.baton.server.OptionTable;
-import dev.baton.server.PeerOptions;
-import dev.baton.server.SecurityOptions;
-import dev.baton.server.ServerOption;
-import dev.baton.server.ServerOptions;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.ConfigFiles;
 import dev.baton.server.file.ConfigText;
+import dev.baton.server.options.AuthOptions;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.PeerOptions;
+import dev.baton.server.options.SecurityOptions;
+import dev.baton.server.options.ServerOption;
+import dev.baton.server.options.ServerOptions;
+import dev.baton.server.start.ClientAuth;
+import dev.baton.server.start.OptionMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -372,7 +374,7 @@ public final class ConfigLoader {
     }
 
     private void warnOfMissingAdministrator() {
-        if (!options.get(OptionTable.DIGEST_ENABLED) && !options.hasAdministrator()) {
+        if (!options.get(OptionTable.DIGEST_ENABLED) && !ClientAuth.hasAdministrator(options)) {
             warnings.add("Option " + OptionTable.DIGEST_ENABLED
                     + ": it is false, and there is no other administrator. Set " + SecurityOptions.X509_SUPER_USER
                     + " for TLS, or " + AuthOptions.SUPER_USERS + " for SASL.");
@@ -390,7 +392,7 @@ public final class ConfigLoader {
 
     private void checkRelations() {
         try {
-            options.validated();
+            OptionMapper.check(options);
         } catch (InvalidOptionException e) {
             problems.add(e.getMessage());
         }

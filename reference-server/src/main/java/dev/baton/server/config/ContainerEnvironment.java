@@ -1,9 +1,9 @@
 package dev.baton.server.config;
 
-import dev.baton.server.InvalidOptionException;
-import dev.baton.server.ServerOption;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.ConfigText;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.ServerOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

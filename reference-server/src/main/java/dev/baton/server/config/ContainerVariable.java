@@ -1,8 +1,8 @@
 package dev.baton.server.config;
 
-import dev.baton.server.AdminOptions;
-import dev.baton.server.OptionTable;
-import dev.baton.server.ServerOption;
+import dev.baton.server.options.AdminOptions;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOption;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package dev.baton.server.config;
 
-import dev.baton.server.ServerOptions;
+import dev.baton.server.options.ServerOptions;
 import java.util.List;
 
 /**
  * The result of reading a configuration.
  *
- * @param options effective options, which {@link ServerOptions#validated()} has checked
+ * @param options effective options, whose values fit each other
  * @param warnings one line for the operator about each setting that is unknown or has no effect
  */
 public record LoadedConfig(ServerOptions options, List<String> warnings) {

@@ -1,13 +1,13 @@
 package dev.baton.server.main;
 
 import dev.baton.server.BatonServer;
-import dev.baton.server.InvalidOptionException;
-import dev.baton.server.OptionTable;
 import dev.baton.server.config.ConfigLoader;
 import dev.baton.server.config.ContainerEnvironment;
 import dev.baton.server.config.LoadedConfig;
 import dev.baton.server.config.ProcessDefaults;
 import dev.baton.server.file.DiskFault;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.OptionTable;
 import dev.baton.server.storage.StorageException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package dev.baton.server.main;
 
 import dev.baton.server.BatonServer;
-import dev.baton.server.ServerOptions;
 import dev.baton.server.config.ConfigLoader;
 import dev.baton.server.config.ContainerEnvironment;
+import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

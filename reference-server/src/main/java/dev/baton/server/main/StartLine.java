@@ -1,7 +1,7 @@
 package dev.baton.server.main;
 
-import dev.baton.server.OptionTable;
-import dev.baton.server.ServerOptions;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

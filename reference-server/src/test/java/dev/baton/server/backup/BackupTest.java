@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.data.Acl;
 import dev.baton.server.BatonServer;
-import dev.baton.server.OptionTable;
 import dev.baton.server.PortReservation;
 import dev.baton.server.RawClient;
-import dev.baton.server.ServerOptions;
 import dev.baton.server.file.StoredHistory;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import dev.baton.server.storage.StorageException;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.SetData;

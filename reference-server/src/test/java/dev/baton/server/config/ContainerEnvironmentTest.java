@@ -3,9 +3,9 @@ package dev.baton.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.baton.server.InvalidOptionException;
-import dev.baton.server.OptionTable;
-import dev.baton.server.ServerOptions;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

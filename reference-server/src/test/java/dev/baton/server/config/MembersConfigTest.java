@@ -3,11 +3,11 @@ package dev.baton.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.baton.server.InvalidOptionException;
-import dev.baton.server.PeerOptions;
-import dev.baton.server.ServerOptions;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.PeerOptions;
+import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

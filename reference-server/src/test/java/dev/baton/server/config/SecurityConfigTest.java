@@ -3,12 +3,12 @@ package dev.baton.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.baton.server.AuthOptions;
 import dev.baton.server.BatonServer;
-import dev.baton.server.InvalidOptionException;
-import dev.baton.server.OptionTable;
-import dev.baton.server.SecurityOptions;
-import dev.baton.server.ServerOptions;
+import dev.baton.server.options.AuthOptions;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.SecurityOptions;
+import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.server.BatonServer;
-import dev.baton.server.OptionTable;
 import dev.baton.server.RawClient;
 import dev.baton.server.TestServers;
+import dev.baton.server.options.OptionTable;
 import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Exists;

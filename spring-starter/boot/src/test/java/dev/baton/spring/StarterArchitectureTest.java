@@ -72,6 +72,7 @@ class StarterArchitectureTest {
             "dev.baton.recipes.queue",
             "dev.baton.recipes.scheduler",
             "dev.baton.server",
+            "dev.baton.server.options",
             "dev.baton.testing",
             "dev.baton.testing.containers",
             "dev.baton.data"

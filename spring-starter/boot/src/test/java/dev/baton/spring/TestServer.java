@@ -1,8 +1,8 @@
 package dev.baton.spring;
 
 import dev.baton.server.BatonServer;
-import dev.baton.server.OptionTable;
-import dev.baton.server.ServerOptions;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 

@@ -3,7 +3,7 @@ package dev.baton.testing.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.client.BatonClient;
-import dev.baton.server.OptionTable;
+import dev.baton.server.options.OptionTable;
 import dev.baton.testing.EmbeddedBaton;
 import dev.baton.testing.EmbeddedEnsemble;
 import dev.baton.testing.TestEnsemble;

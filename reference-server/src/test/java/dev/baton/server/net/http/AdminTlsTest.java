@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
-import dev.baton.server.AdminOptions;
 import dev.baton.server.BatonServer;
-import dev.baton.server.InvalidOptionException;
-import dev.baton.server.PeerOptions;
 import dev.baton.server.RawClient;
-import dev.baton.server.ServerOptions;
 import dev.baton.server.TestServers;
+import dev.baton.server.options.AdminOptions;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.PeerOptions;
+import dev.baton.server.options.ServerOptions;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.SetAcl;
 import io.netty.handler.ssl.JdkSslContext;

@@ -3,12 +3,12 @@ package dev.baton.server.net.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.data.Acl;
-import dev.baton.server.AdminOptions;
 import dev.baton.server.BatonServer;
 import dev.baton.server.ChangingEnsemble;
 import dev.baton.server.RawClient;
-import dev.baton.server.ServerOptions;
 import dev.baton.server.TestServers;
+import dev.baton.server.options.AdminOptions;
+import dev.baton.server.options.ServerOptions;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Exists;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.baton.samples.quickstart;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.BatonServer;
-import dev.baton.server.ServerOptions;
+import dev.baton.server.options.ServerOptions;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package dev.baton.samples.stalepong;
 
-import dev.baton.server.OptionTable;
+import dev.baton.server.options.OptionTable;
 import dev.baton.testing.InProcessEnsemble;
 import java.io.PrintStream;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package dev.baton.spring.embedded;
 
 import dev.baton.server.BatonServer;
-import dev.baton.server.InvalidOptionException;
-import dev.baton.server.OptionTable;
-import dev.baton.server.ServerOptions;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

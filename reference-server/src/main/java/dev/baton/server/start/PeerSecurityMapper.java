@@ -1,10 +1,15 @@
-package dev.baton.server;
+package dev.baton.server.start;
 
 import dev.baton.server.net.peer.PeerSecurity;
 import dev.baton.server.net.sasl.JaasSection;
 import dev.baton.server.net.sasl.KerberosInitiator;
 import dev.baton.server.net.sasl.SaslLogin;
 import dev.baton.server.net.tls.TlsMaterial;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.PeerOptions;
+import dev.baton.server.options.SecurityOptions;
+import dev.baton.server.options.ServerOption;
+import dev.baton.server.options.ServerOptions;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,12 @@
-package dev.baton.server;
+package dev.baton.server.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.net.Endpoint;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,20 +1,17 @@
-package dev.baton.server;
+package dev.baton.server.options;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
-import dev.baton.server.net.admin.Setting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a {@link BatonServer}. Immutable: each {@code with} method returns a changed copy. These methods
- * check single values. {@link #validated()} checks whether the values fit each other, and {@link BatonServer#start}
- * calls it.
+ * The settings of a server. Immutable: each {@code with} method returns a changed copy. These methods check single
+ * values. {@code BatonServer.start} checks whether the values fit each other.
  */
 public final class ServerOptions {
     /** Number of a server that is not in an ensemble. */
@@ -179,11 +176,6 @@ public final class ServerOptions {
                 || get(SecurityOptions.PORT_UNIFICATION);
     }
 
-    /** Returns whether the options name a user who passes all access checks, or turn the checks off. */
-    public boolean hasAdministrator() {
-        return ClientAuth.hasAdministrator(this);
-    }
-
     private ServerOptions withOwnEntry() {
         return ensembleConfig == null ? this : withClientAddressOf(ensembleConfig.member(serverId));
     }
@@ -207,52 +199,18 @@ public final class ServerOptions {
 
     /** Returns the shortest session timeout that the server grants. The default is 2 ticks. */
     public Duration sessionTimeoutMin() {
-        return Duration.ofMillis(sessionTimeoutMinMillis());
+        return orTicks(get(OptionTable.MIN_SESSION_TIMEOUT), 2);
     }
 
     /** Returns the longest session timeout that the server grants. The default is 20 ticks. */
     public Duration sessionTimeoutMax() {
-        return Duration.ofMillis(sessionTimeoutMaxMillis());
+        return orTicks(get(OptionTable.MAX_SESSION_TIMEOUT), 20);
     }
 
-    int sessionTimeoutMinMillis() {
-        int min = get(OptionTable.MIN_SESSION_TIMEOUT);
-        return min == -1 ? clampToInt(2L * get(OptionTable.TICK_TIME)) : min;
-    }
-
-    int sessionTimeoutMaxMillis() {
-        int max = get(OptionTable.MAX_SESSION_TIMEOUT);
-        return max == -1 ? clampToInt(20L * get(OptionTable.TICK_TIME)) : max;
-    }
-
-    private static int clampToInt(long millis) {
-        return (int) Math.min(millis, Integer.MAX_VALUE);
-    }
-
-    /**
-     * Returns these options if their values fit each other.
-     *
-     * @throws InvalidOptionException if they do not; the message names the options and their values
-     */
-    public ServerOptions validated() {
-        if (sessionTimeoutMinMillis() > sessionTimeoutMaxMillis()) {
-            throw new InvalidOptionException(
-                    "Options minSessionTimeout and maxSessionTimeout: the shortest session timeout ("
-                            + sessionTimeoutMinMillis() + " ms) is greater than the longest ("
-                            + sessionTimeoutMaxMillis()
-                            + " ms). Their defaults are 2 and 20 times tickTime (" + get(OptionTable.TICK_TIME)
-                            + " ms).");
-        }
-        if (get(OptionTable.SILENCE_LIMIT) > get(OptionTable.SYNC_LIMIT)) {
-            throw new InvalidOptionException("Options silenceLimit and syncLimit: silenceLimit ("
-                    + get(OptionTable.SILENCE_LIMIT) + " ticks) is greater than syncLimit ("
-                    + get(OptionTable.SYNC_LIMIT)
-                    + " ticks). Set a smaller silenceLimit, or 0 for the same value as syncLimit.");
-        }
-        ClientTls.check(this);
-        ClientSasl.check(this);
-        PeerSecurityMapper.check(this);
-        return this;
+    /** Returns a timeout, or a number of ticks for the value -1. The milliseconds of the result fit into an int. */
+    private Duration orTicks(int millis, long ticks) {
+        return Duration.ofMillis(
+                millis == -1 ? Math.min(ticks * get(OptionTable.TICK_TIME), Integer.MAX_VALUE) : millis);
     }
 
     /**
@@ -275,17 +233,6 @@ public final class ServerOptions {
             ensembleConfig.lines().forEach(line -> out.append(line).append('\n'));
         }
         return out.toString();
-    }
-
-    /** Returns all options with their values, in the order of {@link OptionTable}. Texts contain no secrets. */
-    List<Setting> settings() {
-        ServerOptions inForce = withOwnEntry();
-        return OptionTable.rows().stream().map(inForce::setting).toList();
-    }
-
-    private <T> Setting setting(ServerOption<T> option) {
-        String defaultValue = option.format(option.defaultValue());
-        return new Setting(option.key(), printed(option), defaultValue, isSet(option), option.description());
     }
 
     private <T> String printed(ServerOption<T> option) {

@@ -1,4 +1,4 @@
-package dev.baton.server;
+package dev.baton.server.options;
 
 import java.util.ArrayList;
 import java.util.List;

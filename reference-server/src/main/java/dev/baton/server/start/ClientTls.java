@@ -1,9 +1,12 @@
-package dev.baton.server;
+package dev.baton.server.start;
 
 import dev.baton.server.net.tls.IdentityRule;
 import dev.baton.server.net.tls.StoreFile;
 import dev.baton.server.net.tls.TlsMaterial;
 import dev.baton.server.net.tls.TlsSettings.ClientAuth;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.SecurityOptions;
+import dev.baton.server.options.ServerOptions;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package dev.baton.server;
+package dev.baton.server.start;
 
 import dev.baton.server.net.tls.StoreFile;
 import dev.baton.server.net.tls.TlsMaterial;
@@ -6,6 +6,9 @@ import dev.baton.server.net.tls.TlsMaterialException;
 import dev.baton.server.net.tls.TlsSettings;
 import dev.baton.server.net.tls.TlsSettings.ClientAuth;
 import dev.baton.server.net.tls.TlsSettings.Revocation;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.ServerOption;
+import dev.baton.server.options.ServerOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package dev.baton.server;
+package dev.baton.server.options;
 
 import java.util.List;
 import java.util.Objects;

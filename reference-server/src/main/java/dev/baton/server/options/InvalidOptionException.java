@@ -1,4 +1,4 @@
-package dev.baton.server;
+package dev.baton.server.options;
 
 /**
  * An option has a value that is not allowed, or that contradicts another option. The message names the key, the value

@@ -1,4 +1,4 @@
-package dev.baton.server;
+package dev.baton.server.start;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
@@ -6,6 +6,7 @@ import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.client.ClientAcceptor;
 import dev.baton.server.net.peer.PeerTransport;
+import dev.baton.server.options.ServerOptions;
 import dev.baton.server.zab.EnsembleConfigChange;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * <p>The first configuration of an ensemble does not change an address. It contains the file of one member, which can
  * use another name for the same host.
  */
-final class AddressChangeHandler implements Consumer<EnsembleConfigChange> {
+public final class AddressChangeHandler implements Consumer<EnsembleConfigChange> {
     private static final Logger LOG = LoggerFactory.getLogger(AddressChangeHandler.class);
     private static final long COUNTER_MASK = 0xffff_ffffL;
 
@@ -31,7 +32,7 @@ final class AddressChangeHandler implements Consumer<EnsembleConfigChange> {
     private long version;
     private @Nullable PeerTransport peers;
 
-    AddressChangeHandler(
+    public AddressChangeHandler(
             ServerOptions options, ServerEventLoop eventLoop, ClientAcceptor clients, EnsembleConfig started) {
         this.options = options;
         this.eventLoop = eventLoop;
@@ -42,7 +43,7 @@ final class AddressChangeHandler implements Consumer<EnsembleConfigChange> {
     }
 
     /** Sets the transport whose ports can move. The caller does this before the first configuration arrives. */
-    void attach(PeerTransport transport) {
+    public void attach(PeerTransport transport) {
         peers = transport;
     }
 

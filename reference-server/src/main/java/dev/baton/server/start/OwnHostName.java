@@ -1,4 +1,4 @@
-package dev.baton.server;
+package dev.baton.server.start;
 
 import dev.baton.server.net.Endpoint;
 import java.io.IOException;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Waits at the start until the host name of this server has an address of this machine. An orchestrator can publish the
  * name later than it starts the process, or still publish the address of the previous container.
  */
-final class OwnHostName {
+public final class OwnHostName {
     private static final Logger LOG = LoggerFactory.getLogger(OwnHostName.class);
     private static final long RETRY_NANOS = 1_000_000_000L;
     private static final long LOG_NANOS = 60 * RETRY_NANOS;
@@ -31,7 +31,7 @@ final class OwnHostName {
      *
      * @throws InterruptedIOException if the thread is interrupted; the interrupt flag stays set
      */
-    static void await(@Nullable Endpoint endpoint) throws InterruptedIOException {
+    public static void await(@Nullable Endpoint endpoint) throws InterruptedIOException {
         if (endpoint != null && !endpoint.isLiteral()) {
             await(() -> problemOf(endpoint), System::nanoTime, LockSupport::parkNanos);
         }
@@ -42,7 +42,7 @@ final class OwnHostName {
         void nanos(long nanos);
     }
 
-    /** @param problem returns why the server has to wait, or null if it can go on */
+    /** @param problem returns why the server has to wait, or null if it can go on. */
     static void await(Supplier<@Nullable String> problem, LongSupplier clock, Pause pause)
             throws InterruptedIOException {
         long logNanos = clock.getAsLong();

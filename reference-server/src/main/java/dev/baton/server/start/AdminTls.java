@@ -1,9 +1,14 @@
-package dev.baton.server;
+package dev.baton.server.start;
 
 import dev.baton.server.net.http.AdminHttpServer;
 import dev.baton.server.net.tls.StoreFile;
 import dev.baton.server.net.tls.TlsMaterial;
 import dev.baton.server.net.tls.TlsSettings.ClientAuth;
+import dev.baton.server.options.AdminOptions;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.PeerOptions;
+import dev.baton.server.options.ServerOption;
+import dev.baton.server.options.ServerOptions;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,4 +1,4 @@
-package dev.baton.server;
+package dev.baton.server.start;
 
 import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.net.ServerEventLoop;
@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Warns an operator once a day if the certificate of the server expires soon. */
-final class CertificateMonitor {
+public final class CertificateMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateMonitor.class);
     private static final long WARNING_DAYS = 30;
 
@@ -23,7 +23,7 @@ final class CertificateMonitor {
     private final ThreadFactory threads;
 
     /** @param file name of the file with the certificate, for the log */
-    CertificateMonitor(TlsMaterial material, String file, ServerEventLoop eventLoop, ServerDriver driver) {
+    public CertificateMonitor(TlsMaterial material, String file, ServerEventLoop eventLoop, ServerDriver driver) {
         this.material = material;
         this.file = file;
         this.eventLoop = eventLoop;
@@ -32,7 +32,7 @@ final class CertificateMonitor {
     }
 
     /** Checks the certificate now and then once a day. The file may change, and reading it can block. */
-    void start() {
+    public void start() {
         threads.newThread(this::check).start();
     }
 

@@ -1,4 +1,4 @@
-package dev.baton.server;
+package dev.baton.server.start;
 
 import java.io.IOException;
 import java.net.JarURLConnection;

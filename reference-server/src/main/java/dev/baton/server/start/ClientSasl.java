@@ -1,8 +1,12 @@
-package dev.baton.server;
+package dev.baton.server.start;
 
 import dev.baton.server.net.sasl.JaasSection;
 import dev.baton.server.net.sasl.PrincipalNames;
 import dev.baton.server.net.sasl.SaslMechanism;
+import dev.baton.server.options.AuthOptions;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.SecurityOptions;
+import dev.baton.server.options.ServerOptions;
 import java.net.URI;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

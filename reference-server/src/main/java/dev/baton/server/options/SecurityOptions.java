@@ -1,4 +1,4 @@
-package dev.baton.server;
+package dev.baton.server.options;
 
 import dev.baton.server.net.tls.StoreFile;
 import java.util.ArrayList;
@@ -19,16 +19,16 @@ public final class SecurityOptions {
     private static final String PROVIDERS = "org.apache.zookeeper.server.auth.";
 
     /** The authentication provider that enables SASL. */
-    static final String SASL_PROVIDER = PROVIDERS + "SASLAuthenticationProvider";
+    public static final String SASL_PROVIDER = PROVIDERS + "SASLAuthenticationProvider";
 
     static final String NEWEST_TLS = "TLSv1.3";
     private static final String OLDEST_TLS = "TLSv1.2";
 
     /** The value of {@link #IDENTITY_SOURCE} for the subject. */
-    static final String SUBJECT = "subject";
+    public static final String SUBJECT = "subject";
 
     /** The value of {@link #SECURE_CLIENT_PORT} without a port. */
-    static final int NO_PORT = -1;
+    public static final int NO_PORT = -1;
 
     // TLS for clients
 
@@ -156,7 +156,7 @@ public final class SecurityOptions {
             "Authentication providers, one for each N, where N is any text. " + SASL_PROVIDER
                     + " enables SASL. The KeyAuthenticationProvider and the EnsembleAuthenticationProvider of the same"
                     + " package enable the schemes key and ensemble. Those for digest and ip need no entry, and with TLS the one for x509 neither."
-                    + " Other classes implement dev.baton.server.AuthenticationProvider.");
+                    + " Other classes implement dev.baton.server.options.AuthenticationProvider.");
     public static final ServerOption<String> JAAS_CONFIG = add(new ServerOption<>(
             "java.security.auth.login.config",
             "java.security.auth.login.config",

@@ -1,8 +1,14 @@
-package dev.baton.server;
+package dev.baton.server.start;
 
 import dev.baton.data.AclId;
 import dev.baton.server.auth.AuthPolicy;
 import dev.baton.server.net.client.CredentialCheck;
+import dev.baton.server.options.AuthOptions;
+import dev.baton.server.options.AuthenticationProvider;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.SecurityOptions;
+import dev.baton.server.options.ServerOptions;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Converts the options for identities into the policy of the server, and creates the authentication providers. */
-final class ClientAuth {
+public final class ClientAuth {
     private static final Logger LOG = LoggerFactory.getLogger(ClientAuth.class);
     private static final String APACHE = "org.apache.zookeeper.server.auth.";
     private static final String KEY_PROVIDER = APACHE + "KeyAuthenticationProvider";
@@ -124,7 +130,7 @@ final class ClientAuth {
      *
      * @param providers schemes of the providers that are not built in
      */
-    static AuthPolicy policy(ServerOptions options, Set<String> providers) {
+    public static AuthPolicy policy(ServerOptions options, Set<String> providers) {
         String superDigest = options.get(OptionTable.SUPER_DIGEST);
         String superX509 = options.get(SecurityOptions.X509_SUPER_USER);
         String anySaslUser = options.get(AuthOptions.ANY_SASL_USER);
@@ -166,7 +172,7 @@ final class ClientAuth {
     }
 
     /** Returns whether a client can pass all access checks. */
-    static boolean hasAdministrator(ServerOptions options) {
+    public static boolean hasAdministrator(ServerOptions options) {
         Set<String> schemes = schemes(options, Set.of());
         return options.get(OptionTable.SKIP_ACL)
                 || schemes.contains("digest")

@@ -1,4 +1,4 @@
-package dev.baton.server;
+package dev.baton.server.start;
 
 import dev.baton.server.file.FileStorage;
 import dev.baton.server.net.admin.FileFacts;

@@ -1,9 +1,11 @@
-package dev.baton.server;
+package dev.baton.server.start;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.ConfigFiles;
 import dev.baton.server.net.Endpoint;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.statemachine.ConfigZnode;
 import dev.baton.server.storage.RecoveredState;
@@ -31,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * a copied directory would connect to the members in its data. It would then join the ensemble from which the directory
  * was copied.
  */
-final class DirectoryOwner {
+public final class DirectoryOwner {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryOwner.class);
 
     private DirectoryOwner() {}
@@ -40,7 +42,7 @@ final class DirectoryOwner {
      * Returns the options for a start with {@code forceMembers}. The server entries of this member then count, so a
      * reconfiguration cannot change the members until the operator removes the option.
      */
-    static ServerOptions withForcedMembers(ServerOptions options) {
+    public static ServerOptions withForcedMembers(ServerOptions options) {
         if (!options.get(OptionTable.FORCE_MEMBERS) || !options.get(OptionTable.RECONFIG_ENABLED)) {
             return options;
         }
@@ -53,7 +55,7 @@ final class DirectoryOwner {
      *
      * @throws StorageException if one is missing
      */
-    static void requireDirectories(ServerOptions options) {
+    public static void requireDirectories(ServerOptions options) {
         if (options.get(OptionTable.DATA_DIR_AUTOCREATE)) {
             return;
         }
@@ -72,7 +74,7 @@ final class DirectoryOwner {
      *
      * @throws IOException if a port is in use
      */
-    static void requireFreePorts(ServerOptions options) throws IOException {
+    public static void requireFreePorts(ServerOptions options) throws IOException {
         if (options.hasPlainPort()) {
             requireFree(OptionMapper.clientEndpoint(options));
         }
@@ -114,7 +116,7 @@ final class DirectoryOwner {
      *
      * @throws StorageException if the server is alone
      */
-    static RecoveredState awaitData(ServerOptions options, RecoveredState empty) {
+    public static RecoveredState awaitData(ServerOptions options, RecoveredState empty) {
         if (options.ensembleConfig().isEmpty()) {
             throw new StorageException("There is no data in " + options.dataDir()
                     + ", and db.autocreate=false. Check dataDir, or create an empty file "
@@ -134,7 +136,7 @@ final class DirectoryOwner {
      * @throws StorageException if the directory belongs to other members, and the option {@code ensembleName} does not
      *     separate it from them
      */
-    static RecoveredState check(ServerOptions options, RecoveredState state) throws IOException {
+    public static RecoveredState check(ServerOptions options, RecoveredState state) throws IOException {
         String name = options.get(OptionTable.ENSEMBLE_NAME);
         EnsembleRecord found = state.ensemble();
         boolean separated = !name.isEmpty() && !name.equals(found.name());
@@ -230,7 +232,7 @@ final class DirectoryOwner {
      * Returns the options with the active members, if a reconfiguration has changed them. Different server entries have
      * no effect.
      */
-    static ServerOptions withMembersInForce(ServerOptions options, RecoveredState state) throws IOException {
+    public static ServerOptions withMembersInForce(ServerOptions options, RecoveredState state) throws IOException {
         EnsembleConfig configured = options.ensembleConfig().orElse(null);
         if (configured == null || !options.get(OptionTable.RECONFIG_ENABLED)) {
             return options;

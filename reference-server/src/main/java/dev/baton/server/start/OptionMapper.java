@@ -1,4 +1,4 @@
-package dev.baton.server;
+package dev.baton.server.start;
 
 import dev.baton.server.auth.AuthPolicy;
 import dev.baton.server.driver.AuditLog;
@@ -14,6 +14,11 @@ import dev.baton.server.net.client.CredentialCheck;
 import dev.baton.server.net.http.AdminHttpServer;
 import dev.baton.server.net.peer.PeerSettings;
 import dev.baton.server.net.tls.TlsMaterial;
+import dev.baton.server.options.AdminOptions;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.SecurityOptions;
+import dev.baton.server.options.ServerOptions;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.ReaperPolicy;
 import dev.baton.server.statemachine.ServerConfig;
@@ -32,7 +37,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the options into the settings of each part of the server. */
-final class OptionMapper {
+public final class OptionMapper {
     private static final long KIB = 1024;
 
     /**
@@ -48,7 +53,34 @@ final class OptionMapper {
 
     private OptionMapper() {}
 
-    static FileStorageOptions storage(ServerOptions options) {
+    /**
+     * Checks whether the values of the options fit each other.
+     *
+     * @throws InvalidOptionException if they do not; the message names the options and their values
+     */
+    public static void check(ServerOptions options) {
+        long min = options.sessionTimeoutMin().toMillis();
+        long max = options.sessionTimeoutMax().toMillis();
+        if (min > max) {
+            throw new InvalidOptionException(
+                    "Options minSessionTimeout and maxSessionTimeout: the shortest session timeout (" + min
+                            + " ms) is greater than the longest (" + max
+                            + " ms). Their defaults are 2 and 20 times tickTime (" + options.get(OptionTable.TICK_TIME)
+                            + " ms).");
+        }
+        int silence = options.get(OptionTable.SILENCE_LIMIT);
+        int sync = options.get(OptionTable.SYNC_LIMIT);
+        if (silence > sync) {
+            throw new InvalidOptionException("Options silenceLimit and syncLimit: silenceLimit (" + silence
+                    + " ticks) is greater than syncLimit (" + sync
+                    + " ticks). Set a smaller silenceLimit, or 0 for the same value as syncLimit.");
+        }
+        ClientTls.check(options);
+        ClientSasl.check(options);
+        PeerSecurityMapper.check(options);
+    }
+
+    public static FileStorageOptions storage(ServerOptions options) {
         return new FileStorageOptions(
                 options.dataDir(),
                 options.dataLogDir(),
@@ -61,7 +93,8 @@ final class OptionMapper {
                 RANDOM.nextLong());
     }
 
-    static ServerConfig node(ServerOptions options, SessionPasswords passwords, AuthPolicy auth) throws IOException {
+    public static ServerConfig node(ServerOptions options, SessionPasswords passwords, AuthPolicy auth)
+            throws IOException {
         ServerConfig alone = alone(options, passwords, auth);
         EnsembleConfig ensemble = options.ensembleConfig().orElse(null);
         if (ensemble == null) {
@@ -82,8 +115,8 @@ final class OptionMapper {
         return ServerConfig.standalone(passwords)
                 .withSessions(new SessionPolicy(
                         options.get(OptionTable.TICK_TIME),
-                        options.sessionTimeoutMinMillis(),
-                        options.sessionTimeoutMaxMillis(),
+                        (int) options.sessionTimeoutMin().toMillis(),
+                        (int) options.sessionTimeoutMax().toMillis(),
                         localSessions(options)))
                 .withAuth(auth)
                 .withLimits(limitsOfNode(options))
@@ -153,7 +186,7 @@ final class OptionMapper {
      *
      * @throws InvalidOptionException if the server cannot use a file that they need
      */
-    static PeerSettings peers(ServerOptions options, EnsembleConfig ensemble) {
+    public static PeerSettings peers(ServerOptions options, EnsembleConfig ensemble) {
         int limit = options.get(OptionTable.CONNECT_TO_LEADER_LIMIT);
         long connectMillis =
                 (long) options.get(OptionTable.TICK_TIME) * (limit == 0 ? options.get(OptionTable.INIT_LIMIT) : limit);
@@ -171,7 +204,7 @@ final class OptionMapper {
     }
 
     /** Returns the files in which the server stores reconfigurations. */
-    static ConfigFiles configFiles(ServerOptions options) {
+    public static ConfigFiles configFiles(ServerOptions options) {
         return new ConfigFiles(options.configFile().orElse(null), options.dataDir());
     }
 
@@ -189,12 +222,12 @@ final class OptionMapper {
     }
 
     /** Returns where this server accepts other members: at the address of its server entry, or at all addresses. */
-    static Endpoint peerEndpoint(ServerOptions options, EnsembleMember self, int port) {
+    public static Endpoint peerEndpoint(ServerOptions options, EnsembleMember self, int port) {
         return new Endpoint(options.get(OptionTable.QUORUM_LISTEN_ON_ALL_IPS) ? "" : self.host(), port);
     }
 
     /** Returns how this server derives session passwords. All members of an ensemble must use the same way. */
-    static SessionPasswords passwords(ServerOptions options) throws IOException {
+    public static SessionPasswords passwords(ServerOptions options) throws IOException {
         String secret = options.get(OptionTable.SESSION_SECRET);
         if (!secret.isEmpty()) {
             return SessionPasswords.keyed(secret.getBytes(StandardCharsets.UTF_8));
@@ -204,7 +237,7 @@ final class OptionMapper {
                 : SessionPasswords.keyed(SessionSecret.readOrCreate(options.dataDir()));
     }
 
-    static ClientLimits limits(ServerOptions options) {
+    public static ClientLimits limits(ServerOptions options) {
         return new ClientLimits(
                 options.get(OptionTable.FRAME_BYTES_MAX),
                 options.get(OptionTable.MAX_CLIENT_CNXNS),
@@ -218,7 +251,7 @@ final class OptionMapper {
      *
      * @throws InvalidOptionException if the server cannot use a file that they need
      */
-    static ClientSecurity security(ServerOptions options) {
+    public static ClientSecurity security(ServerOptions options) {
         TlsMaterial material = ClientTls.material(options);
         ClientSecurity.Tls tls = material == null
                 ? null
@@ -237,7 +270,7 @@ final class OptionMapper {
      * Returns the settings of HTTP for operators, or null if the server needs none. An embedded server has HTTP only if
      * its application asks for it, because the default port often belongs to the application.
      */
-    static AdminHttpServer.@Nullable Settings http(ServerOptions options) {
+    public static AdminHttpServer.@Nullable Settings http(ServerOptions options) {
         boolean wanted = options.configFile().isPresent() || options.isSet(AdminOptions.ENABLED);
         Endpoint commands = wanted && options.get(AdminOptions.ENABLED)
                 ? new Endpoint(options.get(AdminOptions.HOST), options.get(AdminOptions.PORT))
@@ -263,17 +296,17 @@ final class OptionMapper {
                 .collect(Collectors.toSet());
     }
 
-    static AuditLog auditLog(ServerOptions options) {
+    public static AuditLog auditLog(ServerOptions options) {
         return new AuditLog(options.get(OptionTable.AUDIT_FORMAT).equals("json"));
     }
 
     /** Returns where the server accepts clients, at the start and after a reconfiguration. */
-    static Endpoint clientEndpoint(ServerOptions options) {
+    public static Endpoint clientEndpoint(ServerOptions options) {
         return new Endpoint(options.clientHost(), options.clientPort());
     }
 
     /** Returns where the server accepts clients with TLS, or null if there is no separate port for them. */
-    static @Nullable Endpoint secureEndpoint(ServerOptions options) {
+    public static @Nullable Endpoint secureEndpoint(ServerOptions options) {
         int port = options.get(SecurityOptions.SECURE_CLIENT_PORT);
         return port == SecurityOptions.NO_PORT
                 ? null

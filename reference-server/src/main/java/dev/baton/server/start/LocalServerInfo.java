@@ -1,4 +1,4 @@
-package dev.baton.server;
+package dev.baton.server.start;
 
 import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.ensemble.EnsembleConfig;
@@ -18,6 +18,11 @@ import dev.baton.server.net.admin.StoredData;
 import dev.baton.server.net.client.ClientAcceptor;
 import dev.baton.server.net.http.AdminHttpServer;
 import dev.baton.server.net.tls.TlsMaterial;
+import dev.baton.server.options.AdminOptions;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.SecurityOptions;
+import dev.baton.server.options.ServerOption;
+import dev.baton.server.options.ServerOptions;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerEvents;
 import dev.baton.server.statemachine.ServerView;
@@ -32,7 +37,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the parts of commands that concern this server's configuration and files. */
-final class LocalServerInfo implements ServerInfo {
+public final class LocalServerInfo implements ServerInfo {
     /**
      * The release of Apache ZooKeeper whose protocol and output formats this server follows. Monitoring tools read this
      * version.
@@ -56,7 +61,7 @@ final class LocalServerInfo implements ServerInfo {
      * @param tls the certificate of the server, or null if it does not use TLS
      * @param http the server for operators, or null if there is none
      */
-    LocalServerInfo(
+    public LocalServerInfo(
             ServerOptions options,
             FileStorage storage,
             ServerDriver driver,
@@ -107,7 +112,7 @@ final class LocalServerInfo implements ServerInfo {
     }
 
     /** Sets the acceptor after it has bound its port. */
-    void serving(ClientAcceptor clients) {
+    public void serving(ClientAcceptor clients) {
         acceptor = clients;
     }
 
@@ -167,8 +172,8 @@ final class LocalServerInfo implements ServerInfo {
         conf.put("dataLogSize", facts.logDirBytes());
         conf.put("tickTime", options.get(OptionTable.TICK_TIME));
         conf.put("maxClientCnxns", options.get(OptionTable.MAX_CLIENT_CNXNS));
-        conf.put("minSessionTimeout", options.sessionTimeoutMinMillis());
-        conf.put("maxSessionTimeout", options.sessionTimeoutMaxMillis());
+        conf.put("minSessionTimeout", (int) options.sessionTimeoutMin().toMillis());
+        conf.put("maxSessionTimeout", (int) options.sessionTimeoutMax().toMillis());
         conf.put("clientPortListenBacklog", options.get(OptionTable.LISTEN_BACKLOG));
         conf.put("serverId", options.serverId());
         options.ensembleConfig().ifPresent(ensemble -> addMembers(conf, ensemble));
@@ -191,7 +196,19 @@ final class LocalServerInfo implements ServerInfo {
 
     @Override
     public List<Setting> settings() {
-        return options.settings();
+        ServerOptions inForce = options.ensembleConfig()
+                .map(ensemble -> options.withClientAddressOf(ensemble.member(options.serverId())))
+                .orElse(options);
+        return OptionTable.rows().stream()
+                .map(option -> setting(inForce, option))
+                .toList();
+    }
+
+    /** Describes an option. Its formatted values contain no secrets. */
+    private static <T> Setting setting(ServerOptions all, ServerOption<T> option) {
+        String value = option.format(all.get(option));
+        String defaultValue = option.format(option.defaultValue());
+        return new Setting(option.key(), value, defaultValue, all.isSet(option), option.description());
     }
 
     @Override

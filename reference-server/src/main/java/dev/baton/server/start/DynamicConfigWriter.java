@@ -1,4 +1,4 @@
-package dev.baton.server;
+package dev.baton.server.start;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
@@ -14,14 +14,14 @@ import org.slf4j.LoggerFactory;
  * Writes the configuration of the ensemble to files for the next start, in the format of Apache ZooKeeper. If it cannot
  * write a file, it logs a warning: the transaction log contains the configuration too.
  */
-final class DynamicConfigWriter implements Consumer<EnsembleConfigChange> {
+public final class DynamicConfigWriter implements Consumer<EnsembleConfigChange> {
     private static final Logger LOG = LoggerFactory.getLogger(DynamicConfigWriter.class);
 
     private final ConfigFiles files;
     private final long serverId;
     private long activeVersion;
 
-    DynamicConfigWriter(ConfigFiles files, long serverId, EnsembleConfig started) {
+    public DynamicConfigWriter(ConfigFiles files, long serverId, EnsembleConfig started) {
         this.files = files;
         this.serverId = serverId;
         this.activeVersion = started.version();
