@@ -2,7 +2,6 @@ package dev.baton.recipes.internal.node;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
-import dev.baton.client.ReadOptions;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.ClientHooks;
@@ -74,9 +73,9 @@ public final class NodeWatch {
 
     /** Does the same as {@link #readAsync(BatonClient, String)} within a time. */
     public static CompletableFuture<NodeSnapshot> readAsync(BatonClient client, String path, Duration timeout) {
-        BatonClient onLoop = ClientHooks.onEventLoop(client);
-        CompletableFuture<Void> synced = onLoop.syncAsync(path, timeout);
-        CompletableFuture<NodeData> read = onLoop.getDataAsync(path, ReadOptions.DEFAULT.withTimeout(timeout));
+        BatonClient onLoop = ClientHooks.onEventLoop(client).withTimeout(timeout);
+        CompletableFuture<Void> synced = onLoop.syncAsync(path);
+        CompletableFuture<NodeData> read = onLoop.getDataAsync(path);
         return snapshot(synced.thenCompose(done -> read), NodeWatch::of);
     }
 
