@@ -4,7 +4,7 @@ import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.client.ClientAcceptor;
-import dev.baton.server.net.peer.PeerTransport;
+import dev.baton.server.net.peer.PeerNetwork;
 import dev.baton.server.statemachine.EnsembleConfigChange;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ final class AddressChangeHandler implements Consumer<EnsembleConfigChange> {
     private MemberConfig own;
     private Endpoint forClients;
     private long version;
-    private @Nullable PeerTransport peers;
+    private @Nullable PeerNetwork peers;
 
     AddressChangeHandler(ServerOptions options, ServerEventLoop eventLoop, ClientAcceptor clients, Members started) {
         this.options = options;
@@ -39,9 +39,9 @@ final class AddressChangeHandler implements Consumer<EnsembleConfigChange> {
         this.version = started.version();
     }
 
-    /** Sets the transport whose ports can move. The caller does this before the first configuration arrives. */
-    void attach(PeerTransport transport) {
-        peers = transport;
+    /** Sets the network whose ports can move. The caller does this before the first configuration arrives. */
+    void attach(PeerNetwork network) {
+        peers = network;
     }
 
     @Override
@@ -67,19 +67,19 @@ final class AddressChangeHandler implements Consumer<EnsembleConfigChange> {
     }
 
     private void move(MemberConfig before, Endpoint clientsBefore) {
-        PeerTransport transport = peers;
-        if (transport == null) {
+        PeerNetwork network = peers;
+        if (network == null) {
             return;
         }
         if (!own.entry().sameAddress(before.entry())) {
             LOG.info("binding the ports of a new address from={} to={}", before, own);
             Endpoint election = OptionMapper.peerEndpoint(options, own, own.electionPort());
             Endpoint quorum = OptionMapper.peerEndpoint(options, own, own.quorumPort());
-            eventLoop.executor().execute(() -> transport.move(election, quorum));
+            eventLoop.executor().execute(() -> network.move(election, quorum));
         }
         Endpoint where = forClients;
         if (!where.equals(clientsBefore)) {
-            eventLoop.executor().execute(() -> clients.move(where, transport.names()));
+            eventLoop.executor().execute(() -> clients.move(where, network.names()));
         }
     }
 }

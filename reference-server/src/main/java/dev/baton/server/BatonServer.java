@@ -17,7 +17,7 @@ import dev.baton.server.net.client.ClientSecurity;
 import dev.baton.server.net.http.AdminHttpServer;
 import dev.baton.server.net.peer.PeerSecurity;
 import dev.baton.server.net.peer.PeerSettings;
-import dev.baton.server.net.peer.PeerTransport;
+import dev.baton.server.net.peer.PeerNetwork;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.Halt;
 import dev.baton.server.statemachine.ServerInput;
@@ -68,7 +68,7 @@ public final class BatonServer implements AutoCloseable {
     private final FileStorage storage;
     private final ServerDriver driver;
     private final ClientAcceptor acceptor;
-    private final @Nullable PeerTransport peers;
+    private final @Nullable PeerNetwork peers;
     private final @Nullable AdminHttpServer http;
     private final ServerEnd ended;
     private final FaultHooks hooks;
@@ -80,7 +80,7 @@ public final class BatonServer implements AutoCloseable {
             FileStorage storage,
             ServerDriver driver,
             ClientAcceptor acceptor,
-            @Nullable PeerTransport peers,
+            @Nullable PeerNetwork peers,
             @Nullable AdminHttpServer http,
             ServerEnd ended,
             FaultHooks hooks) {
@@ -191,7 +191,7 @@ public final class BatonServer implements AutoCloseable {
         }
         OwnHostName.await(OptionMapper.clientEndpoint(options));
         OwnHostName.await(OptionMapper.secureEndpoint(options));
-        PeerTransport peers = peers(options, eventLoop, storage, driver, acceptor);
+        PeerNetwork peers = peers(options, eventLoop, storage, driver, acceptor);
         try {
             hooks.onStart(eventLoop.executor());
             serve(options, eventLoop, driver, acceptor, peers);
@@ -214,7 +214,7 @@ public final class BatonServer implements AutoCloseable {
             ServerEventLoop eventLoop,
             ServerDriver driver,
             ClientAcceptor acceptor,
-            @Nullable PeerTransport peers)
+            @Nullable PeerNetwork peers)
             throws IOException {
         await(eventLoop, () -> {
             driver.start();
@@ -232,8 +232,8 @@ public final class BatonServer implements AutoCloseable {
         }
     }
 
-    /** Binds the ports for other members and returns the transport, or null for a standalone server. */
-    private static @Nullable PeerTransport peers(
+    /** Binds the ports for other members and returns the network, or null for a standalone server. */
+    private static @Nullable PeerNetwork peers(
             ServerOptions options,
             ServerEventLoop eventLoop,
             FileStorage storage,
@@ -248,7 +248,7 @@ public final class BatonServer implements AutoCloseable {
                 OptionMapper.configFiles(options), options.serverId(), members.ensembleConfig());
         AddressChangeHandler addressChangeHandler = new AddressChangeHandler(options, eventLoop, clients, members);
         PeerSettings settings = OptionMapper.peers(options, members);
-        PeerTransport peers = new PeerTransport(
+        PeerNetwork peers = new PeerNetwork(
                 eventLoop,
                 settings,
                 storage,
@@ -280,7 +280,7 @@ public final class BatonServer implements AutoCloseable {
         }
     }
 
-    private static boolean closePorts(ClientAcceptor acceptor, @Nullable PeerTransport peers) {
+    private static boolean closePorts(ClientAcceptor acceptor, @Nullable PeerNetwork peers) {
         acceptor.close();
         if (peers != null) {
             peers.close();

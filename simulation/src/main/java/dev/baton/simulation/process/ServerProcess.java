@@ -11,7 +11,7 @@ import dev.baton.server.net.client.ClientLimits;
 import dev.baton.server.net.client.ClientSecurity;
 import dev.baton.server.net.peer.PeerSecurity;
 import dev.baton.server.net.peer.PeerSettings;
-import dev.baton.server.net.peer.PeerTransport;
+import dev.baton.server.net.peer.PeerNetwork;
 import dev.baton.server.quorum.Membership;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerOutbox;
@@ -49,7 +49,7 @@ final class ServerProcess {
     private final ClientAcceptor clients;
 
     /** Null for a standalone server. */
-    private final @Nullable PeerTransport peers;
+    private final @Nullable PeerNetwork peers;
 
     ServerProcess(SimServer server, ServerConfig config, ServerClock clock, Network network, SeededRandom random) {
         this.server = server;
@@ -73,16 +73,16 @@ final class ServerProcess {
         driver.attach(new CheckedPeers(server, peers));
     }
 
-    private PeerTransport peers(SimServer server, ServerEventLoop eventLoop, ZabConfig config) {
+    private PeerNetwork peers(SimServer server, ServerEventLoop eventLoop, ZabConfig config) {
         BlockingWorker worker = new BlockingWorker(server);
-        return new PeerTransport(
+        return new PeerNetwork(
                 eventLoop,
                 settings(config, server.admitsUnlisted()),
                 storage,
                 () -> 0,
                 driver::input,
                 change -> {},
-                new PeerTransport.Blocking(
+                new PeerNetwork.Blocking(
                         worker, worker, name -> SimSockets.ip(Integer.parseInt(name.substring(HOST.length())), name)));
     }
 

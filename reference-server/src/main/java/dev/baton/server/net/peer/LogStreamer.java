@@ -19,21 +19,16 @@ final class LogStreamer {
     private static final Logger LOG = LoggerFactory.getLogger(LogStreamer.class);
     private static final int SLICE_BYTES = 256 << 10;
 
-    /** Receives the slices, on the event loop. */
-    interface Target {
-        /** Returns whether the connection can take more bytes. */
-        boolean isWritable();
-
-        void sendRaw(byte[] bytes);
-
-        /** Reports the end: the streamer has sent all entries, or it could not read them. */
+    /** Receives the end, on the event loop. */
+    interface Listener {
+        /** Reports that the streamer has sent all entries, or that it could not read them. */
         void done(long zxid, boolean ok);
     }
 
     private final Storage storage;
     private final Executor worker;
-    private final Executor loop;
-    private final Target target;
+    private final PeerConnection learner;
+    private final Listener listener;
     private final long afterZxid;
     private final long upToZxid;
     private volatile boolean cancelled;
@@ -41,11 +36,11 @@ final class LogStreamer {
     private boolean ended;
     private @Nullable LogCursor cursor;
 
-    LogStreamer(Storage storage, Executor worker, Executor loop, Target target, long afterZxid, long upToZxid) {
+    LogStreamer(Storage storage, Executor worker, PeerConnection learner, long afterZxid, long upToZxid, Listener listener) {
         this.storage = storage;
         this.worker = worker;
-        this.loop = loop;
-        this.target = target;
+        this.learner = learner;
+        this.listener = listener;
         this.afterZxid = afterZxid;
         this.upToZxid = upToZxid;
     }
@@ -58,7 +53,7 @@ final class LogStreamer {
         }
     }
 
-    /** Stops reading. The target receives nothing more. */
+    /** Stops reading. The learner and the listener receive nothing more. */
     void cancel() {
         cancelled = true;
         if (!reading) {
@@ -94,7 +89,7 @@ final class LogStreamer {
         boolean last = !more;
         boolean good = ok;
         long reached = zxid;
-        loop.execute(() -> hand(slice, last, good, reached));
+        learner.channel().eventLoop().execute(() -> hand(slice, last, good, reached));
     }
 
     private static boolean readSlice(LogCursor from, WireWriter slice) {
@@ -116,12 +111,12 @@ final class LogStreamer {
             return;
         }
         if (!slice.isEmpty()) {
-            target.sendRaw(slice.toByteArray());
+            learner.sendRaw(slice.toByteArray());
         }
         if (last) {
             ended = true;
-            target.done(zxid, ok);
-        } else if (target.isWritable()) {
+            listener.done(zxid, ok);
+        } else if (learner.isWritable()) {
             next();
         }
     }

@@ -36,8 +36,7 @@ final class PeerLoginCheck {
 
     private final SocketChannel channel;
     private final PeerSecurity.@Nullable Sasl sasl;
-    private final Supplier<PeerSettings> members;
-    private final ProofWorkers workers;
+    private final PeerNetwork network;
     private final Consumer<byte[]> replies;
     private final Runnable proceed;
     private @Nullable SaslExchange exchange;
@@ -45,26 +44,17 @@ final class PeerLoginCheck {
     private Result result;
     private String refusal = "";
 
-    /** @see PeerSasl#check */
-    PeerLoginCheck(
-            SocketChannel channel,
-            PeerSecurity.@Nullable Sasl sasl,
-            Supplier<PeerSettings> members,
-            ProofWorkers workers,
-            Consumer<byte[]> replies,
-            Runnable proceed) {
+    /**
+     * @param replies receives the bytes for the peer
+     * @param proceed runs after each step of the check; it passes the received bytes to the check again
+     */
+    PeerLoginCheck(SocketChannel channel, PeerNetwork network, Consumer<byte[]> replies, Runnable proceed) {
         this.channel = channel;
-        this.sasl = sasl;
-        this.members = members;
-        this.workers = workers;
+        this.network = network;
+        this.sasl = network.settings().security().sasl();
         this.replies = replies;
         this.proceed = proceed;
         this.result = sasl == null ? Result.PASSED : Result.INCOMPLETE;
-    }
-
-    /** Returns whether the peer can log in, but need not. */
-    boolean isOptional() {
-        return sasl != null && !sasl.required();
     }
 
     /** Returns whether the peer has sent the first packet of its login. */
@@ -105,7 +95,7 @@ final class PeerLoginCheck {
         exchange = running;
         working = true;
         channel.config().setAutoRead(false);
-        workers.check(channel.eventLoop(), channel::isActive, () -> running.step(packet.token()), step -> {
+        network.loginChecks.check(channel.eventLoop(), channel::isActive, () -> running.step(packet.token()), step -> {
             working = false;
             if (channel.isActive()) {
                 answer(settings, running, step);
@@ -120,7 +110,7 @@ final class PeerLoginCheck {
         if (step.failed()) {
             refusal = running.failure();
         } else if (user != null) {
-            refusal = objectionTo(user, settings, members.get());
+            refusal = objectionTo(user, settings, network.settings());
         }
         if (!refusal.isEmpty()) {
             result = Result.REFUSED;

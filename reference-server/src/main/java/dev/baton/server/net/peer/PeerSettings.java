@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The settings of the transport between members.
+ * The settings of the connections between members.
  *
  * @param self number of this member
  * @param members addresses of all members by number, including this member

@@ -26,15 +26,15 @@ import org.jspecify.annotations.Nullable;
 final class PeerTls {
     private final PeerSecurity.Tls settings;
     private final int handshakeMillis;
-    private final PeerRefusalCounter refusals;
+    private final PeerNetwork network;
     private final TlsHandshakeLimiter handshakes;
 
-    PeerTls(ServerEventLoop eventLoop, PeerSecurity.Tls settings, int handshakeMillis, PeerRefusalCounter refusals) {
+    PeerTls(PeerNetwork network, PeerSecurity.Tls settings, int handshakeMillis) {
         this.settings = settings;
         this.handshakeMillis = handshakeMillis;
-        this.refusals = refusals;
+        this.network = network;
         // Each port limits the connections that have not introduced themselves, so this needs no limit.
-        this.handshakes = new TlsHandshakeLimiter(settings.material(), 0, eventLoop.workerThreads("baton-peer-tls"));
+        this.handshakes = new TlsHandshakeLimiter(settings.material(), 0, network.eventLoop.workerThreads("baton-peer-tls"));
     }
 
     /** Prepares an accepted connection whose handlers are complete. They receive only decrypted bytes. */
@@ -83,7 +83,7 @@ final class PeerTls {
         }
 
         private void add(PeerRefusalReason reason, String detail) {
-            refusals.add(reason, channel.remoteAddress(), detail);
+            network.refused(reason, channel.remoteAddress(), detail);
         }
     }
 
@@ -162,11 +162,6 @@ final class PeerTls {
         } catch (SSLPeerUnverifiedException e) {
             return true;
         }
-    }
-
-    /** Returns the text for the log if {@link #mayBelongTo} is false. */
-    static String hostDiffers(long sid) {
-        return "not for the host of member " + sid + ", see ssl.quorum.hostnameVerification";
     }
 
     /** Returns whether a connection uses TLS. */

@@ -6,9 +6,9 @@
  * <p>Almost everything runs on the event loop of the state machine. Only the lookup of host names and the reading of
  * the log for learners have other threads, because they can block.
  *
- * <p>The state machine sees at most one connection of each kind to a peer. When a
- * {@link dev.baton.server.net.peer.QuorumConnection} or {@link dev.baton.server.net.peer.ElectionConnection} is
- * replaced, or closed by a command, the state machine receives no further events from it.
+ * <p>{@link dev.baton.server.net.peer.PeerNetwork} is the entry. The state machine sees at most one connection on each
+ * port to a peer. When a {@link dev.baton.server.net.peer.PeerConnection} is replaced, or closed by a command, the state
+ * machine receives no further events from it.
  *
  * <p>An accepted connection is anonymous until its first message contains the number of a member. Until then it can use
  * a few kilobytes of memory for a few seconds. Buffers grow with the received bytes, never with an announced length. A

@@ -66,7 +66,7 @@ class ElectionConnectionsTest extends PeerSuite {
         TestPeer one = kept(new TestPeer(settings)).started();
         long begin = System.nanoTime();
         member(3).started();
-        await().atMost(LIMIT).until(() -> one.transport.refusedCount(PeerRefusalReason.UNLISTED) >= 6);
+        await().atMost(LIMIT).until(() -> one.network.refusedCount(PeerRefusalReason.UNLISTED) >= 6);
         assertThat(Duration.ofNanos(System.nanoTime() - begin))
                 .as("the first five delays together")
                 .isGreaterThanOrEqualTo(Duration.ofMillis(50 + 100 + 200 + 400 + 800));
@@ -176,7 +176,7 @@ class ElectionConnectionsTest extends PeerSuite {
     void aMemberThatReplacesItsConnectionIsNoSecondServer() throws IOException {
         TestPeer one = member(1);
         replaceConnections(one, true);
-        one.passMillis(ElectionConnectionManager.REPLACED_MILLIS);
+        one.passMillis(ElectionPort.REPLACED_MILLIS);
         assertThat(one.told).noneMatch(ServerInput.PeerDuplicated.class::isInstance);
     }
 
@@ -199,7 +199,7 @@ class ElectionConnectionsTest extends PeerSuite {
                 old.close();
             }
             old = next;
-            one.passMillis(ElectionConnectionManager.SETTLED_MILLIS);
+            one.passMillis(ElectionPort.SETTLED_MILLIS);
         }
     }
 
@@ -258,18 +258,18 @@ class ElectionConnectionsTest extends PeerSuite {
         Socket nine = callElection(1);
         nine.getOutputStream().write(stranger.toByteArray());
         assertEnds(nine);
-        assertThat(one.transport.refusedCount(PeerRefusalReason.UNLISTED)).isEqualTo(1);
+        assertThat(one.network.refusedCount(PeerRefusalReason.UNLISTED)).isEqualTo(1);
 
         Socket http = callElection(1);
         http.getOutputStream().write("\u00ffET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
         assertEnds(http);
-        assertThat(one.transport.refusedCount(PeerRefusalReason.BAD_HELLO)).isEqualTo(1);
+        assertThat(one.network.refusedCount(PeerRefusalReason.BAD_HELLO)).isEqualTo(1);
 
         Socket long3 = callElection(1);
         long3.getOutputStream().write(hello(3));
         long3.getOutputStream().write(new byte[] {0x7f, 0, 0, 0});
         assertEnds(long3);
-        assertThat(one.transport.refusedCount(PeerRefusalReason.BAD_PACKET)).isEqualTo(1);
+        assertThat(one.network.refusedCount(PeerRefusalReason.BAD_PACKET)).isEqualTo(1);
     }
 
     @Test
@@ -277,7 +277,7 @@ class ElectionConnectionsTest extends PeerSuite {
         TestPeer one = member(1, 200);
         assertEnds(callElection(1));
         assertEnds(call(members.get(1L).quorumPort()));
-        assertThat(one.transport.refusedCount(PeerRefusalReason.HANDSHAKE_TIMEOUT))
+        assertThat(one.network.refusedCount(PeerRefusalReason.HANDSHAKE_TIMEOUT))
                 .isEqualTo(2);
     }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 
 /**
- * A storage with the functions that the transport needs. It generates the entries of its log and keeps snapshots in
+ * A storage with the functions that the network needs. It generates the entries of its log and keeps snapshots in
  * memory.
  */
 final class FakeStorage implements Storage {

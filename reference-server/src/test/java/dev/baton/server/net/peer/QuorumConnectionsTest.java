@@ -99,7 +99,7 @@ class QuorumConnectionsTest extends PeerSuite {
         Socket two = call(members.get(1L).quorumPort());
         two.getOutputStream().write(packet(learner(2)));
         assertEnds(two);
-        assertThat(pair.learner.transport.refusedCount(PeerRefusalReason.NOT_LEADING))
+        assertThat(pair.learner.network.refusedCount(PeerRefusalReason.NOT_LEADING))
                 .isEqualTo(1);
         assertThat(pair.learner.told).containsExactly(up(3, PeerConnectionType.QUORUM));
     }
@@ -132,7 +132,7 @@ class QuorumConnectionsTest extends PeerSuite {
         Socket socket = call(members.get(3L).quorumPort());
         socket.getOutputStream().write(HexFormat.of().parseHex(hex));
         assertEnds(socket);
-        assertThat(three.transport.refusedCount(PeerRefusalReason.BAD_HELLO)).isEqualTo(1);
+        assertThat(three.network.refusedCount(PeerRefusalReason.BAD_HELLO)).isEqualTo(1);
         assertThat(three.told).isEmpty();
     }
 
@@ -142,14 +142,14 @@ class QuorumConnectionsTest extends PeerSuite {
         Socket nine = call(members.get(3L).quorumPort());
         nine.getOutputStream().write(packet(learner(9)));
         assertEnds(nine);
-        assertThat(three.transport.refusedCount(PeerRefusalReason.UNLISTED)).isEqualTo(1);
+        assertThat(three.network.refusedCount(PeerRefusalReason.UNLISTED)).isEqualTo(1);
 
         Socket one = call(members.get(3L).quorumPort());
         one.getOutputStream().write(packet(learner(1)));
         one.getOutputStream().write(HexFormat.of().parseHex("00000001" + "ffffffffffffffff" + "00100001"));
         assertEnds(one);
         three.awaitTold(down(1, PeerConnectionType.QUORUM));
-        assertThat(three.transport.refusedCount(PeerRefusalReason.BAD_PACKET)).isEqualTo(1);
+        assertThat(three.network.refusedCount(PeerRefusalReason.BAD_PACKET)).isEqualTo(1);
     }
 
     @Test
@@ -289,8 +289,19 @@ class QuorumConnectionsTest extends PeerSuite {
                 new PeerCommand.SnapshotBegin(1, 5), new PeerCommand.SnapshotBytes(1, new byte[] {-1, -1, -1, -1}));
 
         pair.learner.awaitTold(down(3, PeerConnectionType.QUORUM));
-        assertThat(pair.learner.transport.refusedCount(PeerRefusalReason.BAD_PACKET))
+        assertThat(pair.learner.network.refusedCount(PeerRefusalReason.BAD_PACKET))
                 .isEqualTo(1);
         assertThat(pair.learner.storage.transfers.get(0).aborted).isTrue();
+    }
+
+    /** Otherwise a learner could fill the disk of its leader. */
+    @Test
+    void aSnapshotFromALearnerDoesNotReachTheStorage() throws IOException {
+        Pair pair = pair();
+        pair.learner.order(new PeerCommand.SnapshotBegin(3, 5));
+
+        pair.leader.awaitTold(new ServerInput.FromPeer(1, new PeerMessage.Snap(5)));
+        pair.leader.run(() -> {});
+        assertThat(pair.leader.storage.transfers).isEmpty();
     }
 }

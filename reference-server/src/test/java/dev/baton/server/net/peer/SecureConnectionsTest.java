@@ -128,10 +128,10 @@ class SecureConnectionsTest extends PeerSuite {
     @ParameterizedTest
     @ValueSource(longs = {1, 3})
     void aStrangerIsRefusedAndNamedOnce(long stranger) throws IOException {
-        try (CapturedLog log = CapturedLog.of(PeerRefusalCounter.class)) {
+        try (CapturedLog log = CapturedLog.of(PeerNetwork.class)) {
             TestPeer member = member(4 - stranger, withTls("member.pem")).started();
             TestPeer other = member(stranger, withTls("stranger.pem")).started();
-            await().atMost(LIMIT).until(() -> member.transport.refusedCount(PeerRefusalReason.TLS_HANDSHAKE) >= 3);
+            await().atMost(LIMIT).until(() -> member.network.refusedCount(PeerRefusalReason.TLS_HANDSHAKE) >= 3);
             other.awaitTold(told -> told.stream()
                     .anyMatch(input -> input instanceof ServerInput.PeerUnreachable unreachable
                             && unreachable.reason().startsWith("TLS: ")));
@@ -183,7 +183,7 @@ class SecureConnectionsTest extends PeerSuite {
         Socket learner = call(members.get(1L).quorumPort());
         learner.getOutputStream().write(packet(learner(3)));
         assertEnds(learner);
-        assertThat(one.transport.refusedCount(PeerRefusalReason.NOT_TLS)).isEqualTo(2);
+        assertThat(one.network.refusedCount(PeerRefusalReason.NOT_TLS)).isEqualTo(2);
         assertThat(one.told).isEmpty();
     }
 

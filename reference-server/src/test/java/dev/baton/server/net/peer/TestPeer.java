@@ -16,42 +16,42 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
-/** A transport with a separate event loop. It records the events that the transport reports. */
+/** A network with a separate event loop. It records the events that the network reports. */
 final class TestPeer implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     final ServerEventLoop eventLoop = ServerEventLoop.create(cause -> {});
     final FakeStorage storage = new FakeStorage();
     final List<ServerInput> told = new CopyOnWriteArrayList<>();
-    final PeerTransport transport;
+    final PeerNetwork network;
 
     TestPeer(PeerSettings settings) throws IOException {
-        transport = new PeerTransport(eventLoop, settings, storage, () -> 0, told::add, change -> {});
+        network = new PeerNetwork(eventLoop, settings, storage, () -> 0, told::add, change -> {});
         storage.onReceived(
-                (receiver, ok) -> eventLoop.executor().execute(() -> transport.snapshotReceived(receiver, ok)));
+                (receiver, ok) -> eventLoop.executor().execute(() -> network.snapshotReceived(receiver, ok)));
         PeerSettings.Address own = settings.members().get(settings.self());
-        transport
+        network
                 .bind(new Endpoint(own.host(), own.electionPort()), new Endpoint(own.host(), own.quorumPort()))
                 .join();
     }
 
     /** Accepts connections, but opens none. */
     TestPeer accepting() {
-        run(transport::accept);
+        run(network::accept);
         return this;
     }
 
     TestPeer started() {
-        run(transport::start);
+        run(network::start);
         return this;
     }
 
     void order(PeerCommand... commands) {
         run(() -> {
             for (PeerCommand command : commands) {
-                transport.execute(command);
+                network.execute(command);
             }
-            transport.flush();
+            network.flush();
         });
     }
 
@@ -88,12 +88,12 @@ final class TestPeer implements AutoCloseable {
     }
 
     void awaitRefused(PeerRefusalReason reason) {
-        await(reason.name()).atMost(LIMIT).until(() -> transport.refusedCount(reason) > 0);
+        await(reason.name()).atMost(LIMIT).until(() -> network.refusedCount(reason) > 0);
     }
 
     @Override
     public void close() {
-        run(transport::close);
+        run(network::close);
         eventLoop.close();
     }
 }

@@ -9,16 +9,16 @@ import java.nio.channels.ClosedChannelException;
 import org.junit.jupiter.api.Test;
 
 /** Checks the reasons that operators see when a member cannot connect. */
-class DialerTest {
+class PeerPortTest {
     @Test
     void eachFailureHasAReason() {
-        assertThat(Dialer.textOf(new ConnectTimeoutException("after 1000 ms"))).isEqualTo("no answer");
-        assertThat(Dialer.textOf(new ConnectException("finishConnect(..) failed: Connection refused: zk1/10.0.0.1")))
+        assertThat(PeerPort.textOf(new ConnectTimeoutException("after 1000 ms"))).isEqualTo("no answer");
+        assertThat(PeerPort.textOf(new ConnectException("finishConnect(..) failed: Connection refused: zk1/10.0.0.1")))
                 .isEqualTo("connection refused");
-        assertThat(Dialer.textOf(
+        assertThat(PeerPort.textOf(
                         new IOException("finishConnect(..) failed with error(-104): Connection reset by peer")))
                 .isEqualTo("connection reset");
-        assertThat(Dialer.textOf(new ClosedChannelException())).isEqualTo("connection ended");
-        assertThat(Dialer.textOf(new ConnectException("No route to host"))).isEqualTo("No route to host");
+        assertThat(PeerPort.textOf(new ClosedChannelException())).isEqualTo("connection ended");
+        assertThat(PeerPort.textOf(new ConnectException("No route to host"))).isEqualTo("No route to host");
     }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Checks that a member handles no connection of another member before its state machine has started. */
 @Timeout(60)
-class PeerTransportStartTest {
+class PeerNetworkStartTest {
     private static final int HANDSHAKE_MILLIS = 100;
 
     /**

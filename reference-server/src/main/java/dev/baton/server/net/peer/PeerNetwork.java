@@ -1,5 +1,13 @@
 package dev.baton.server.net.peer;
 
+import dev.baton.server.net.FrameBuffer.SharedArray;
+import dev.baton.server.net.ProofWorkers;
+import dev.baton.server.net.RefusalLogLimiter;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.Future;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.server.driver.PeerConnections;
 import dev.baton.server.net.Endpoint;
@@ -27,13 +35,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a member with the other members through its two ports. The thread that starts the server calls
- * {@link #bind}. All other methods belong to the event loop.
+ * Connects a member with the other members through its two ports, and has what both of them need. The thread that
+ * starts the server calls {@link #bind}. All other methods belong to the event loop.
  *
  * <p>Blocking work has separate threads, which exist only while there is work. Each lookup of a name and each read of
  * the log for a learner has one. So a slow operation for one member delays no other member.
  */
-public final class PeerTransport implements PeerConnections {
+public final class PeerNetwork implements PeerConnections {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
     private static final long IDLE_SECONDS_MAX = 10;
 
     /**
@@ -47,75 +56,81 @@ public final class PeerTransport implements PeerConnections {
     public record Blocking(ExecutorService workers, ExecutorService configThread, NameLookup.Resolver resolver) {
         private static Blocking threads(ServerEventLoop eventLoop) {
             return new Blocking(
-                    PeerTransport.threads(
+                    PeerNetwork.threads(
                             0, Integer.MAX_VALUE, new SynchronousQueue<>(), eventLoop.workerThreads("baton-peer-io")),
-                    PeerTransport.threads(1, 1, new LinkedBlockingQueue<>(), eventLoop.workerThreads("baton-config")),
+                    PeerNetwork.threads(1, 1, new LinkedBlockingQueue<>(), eventLoop.workerThreads("baton-config")),
                     InetAddress::getByName);
         }
     }
 
+    final ServerEventLoop eventLoop;
+    final SharedArray sharedArray = new SharedArray();
+    final @Nullable PeerTls tls;
+
+    /** Logs in at other members. While Kerberos gives this member no ticket, {@link #loginChecks} still works. */
+    final ProofWorkers logins;
+
+    /** Checks the logins of other members. */
+    final ProofWorkers loginChecks;
+
     private final ExecutorService workers;
     private final ExecutorService configThread;
     private final NameLookup names;
-    private final PeerRefusalCounter refusals = new PeerRefusalCounter();
-    private final ToldAddresses addresses = new ToldAddresses();
-    private final PeerSettings settings;
-    private final @Nullable PeerTls tls;
-    private final PeerSasl sasl;
+    private final Consumer<ServerInput> stateMachine;
     private final Consumer<EnsembleConfigChange> configWriter;
-    private final ElectionConnectionManager election;
-    private final QuorumConnectionManager quorum;
+    private final ElectionPort election;
+    private final QuorumPort quorum;
+    private final RefusalLogLimiter refusalLog = new RefusalLogLimiter();
+    private final Map<PeerRefusalReason, Long> refusalCounts = new EnumMap<>(PeerRefusalReason.class);
+
+    /** The settings with the members in the file of this server. */
+    private final PeerSettings startSettings;
+
+    private PeerSettings settings;
+    private boolean closed;
 
     /** Whether the members use the addresses in their own files instead of an agreed configuration. */
     private boolean listsAreFiles;
 
     /**
      * @param storage source of the log for learners, and target of received snapshots
-     * @param intakeBytesPending returns how many bytes of a received snapshot wait for the disk
-     * @param node receives the events, on the event loop
+     * @param snapshotBytesPending returns how many bytes of a received snapshot wait for the disk
+     * @param stateMachine receives the events, on the event loop
      * @param configWriter receives new configurations, on a separate thread
      */
-    public PeerTransport(
+    public PeerNetwork(
             ServerEventLoop eventLoop,
             PeerSettings settings,
             Storage storage,
-            LongSupplier intakeBytesPending,
-            Consumer<ServerInput> node,
+            LongSupplier snapshotBytesPending,
+            Consumer<ServerInput> stateMachine,
             Consumer<EnsembleConfigChange> configWriter) {
-        this(eventLoop, settings, storage, intakeBytesPending, node, configWriter, Blocking.threads(eventLoop));
+        this(eventLoop, settings, storage, snapshotBytesPending, stateMachine, configWriter, Blocking.threads(eventLoop));
     }
 
-    /** Creates the transport with other executors for blocking work. */
-    public PeerTransport(
+    /** Creates the network with other executors for blocking work. */
+    public PeerNetwork(
             ServerEventLoop eventLoop,
             PeerSettings settings,
             Storage storage,
-            LongSupplier intakeBytesPending,
-            Consumer<ServerInput> node,
+            LongSupplier snapshotBytesPending,
+            Consumer<ServerInput> stateMachine,
             Consumer<EnsembleConfigChange> configWriter,
             Blocking blocking) {
+        this.eventLoop = eventLoop;
+        this.startSettings = settings;
         this.settings = settings;
+        this.stateMachine = stateMachine;
         this.configWriter = configWriter;
         workers = blocking.workers();
         configThread = blocking.configThread();
         names = new NameLookup(eventLoop, workers, blocking.resolver());
         PeerSecurity.Tls tlsSettings = settings.security().tls();
-        tls = tlsSettings == null ? null : new PeerTls(eventLoop, tlsSettings, settings.handshakeMillis(), refusals);
-        sasl = new PeerSasl(eventLoop, settings.security().sasl());
-        Dialer dialer = new Dialer(eventLoop, names, tls);
-        election = new ElectionConnectionManager(eventLoop, settings, dialer, tls, sasl, refusals, this::heard, node);
-        quorum = new QuorumConnectionManager(
-                eventLoop,
-                settings,
-                dialer,
-                tls,
-                sasl,
-                refusals,
-                addresses,
-                storage,
-                intakeBytesPending,
-                workers,
-                node);
+        tls = tlsSettings == null ? null : new PeerTls(this, tlsSettings, settings.handshakeMillis());
+        logins = new ProofWorkers(eventLoop.workerThreads("baton-peer-login"));
+        loginChecks = new ProofWorkers(eventLoop.workerThreads("baton-peer-auth"));
+        election = new ElectionPort(this);
+        quorum = new QuorumPort(this, storage, snapshotBytesPending, workers);
     }
 
     /** Returns threads that end when they have no work for some time. */
@@ -138,14 +153,14 @@ public final class PeerTransport implements PeerConnections {
      */
     @CheckReturnValue
     public CompletableFuture<Void> bind(Endpoint forElections, Endpoint forLearners) {
-        return CompletableFuture.allOf(election.bind(forElections), quorum.bind(forLearners))
-                .exceptionallyCompose(cause -> CompletableFuture.allOf(election.unbind(), quorum.unbind())
+        return CompletableFuture.allOf(election.socket.bind(forElections), quorum.socket.bind(forLearners))
+                .exceptionallyCompose(cause -> CompletableFuture.allOf(election.socket.unbind(), quorum.socket.unbind())
                         .thenCompose(done -> CompletableFuture.failedFuture(cause)));
     }
 
     /**
      * Begins to connect to the other members, and to accept their connections. The state machine receives no event
-     * before. Otherwise it could take its first step before this transport can receive the list of members from it.
+     * before. Otherwise it could take its first step before this network can receive the list of members from it.
      */
     public void start() {
         accept();
@@ -154,8 +169,8 @@ public final class PeerTransport implements PeerConnections {
 
     /** Begins to accept connections of other members. */
     void accept() {
-        election.accept();
-        quorum.accept();
+        election.socket.accept();
+        quorum.socket.accept();
     }
 
     @Override
@@ -180,27 +195,20 @@ public final class PeerTransport implements PeerConnections {
         listsAreFiles = change.byFiles();
         if (listsAreFiles) {
             // The own file has the addresses of its members. While the files differ, further members can vote too.
-            PeerSettings known = settings.withFurtherMembers(PeerAddresses.addresses(change));
-            election.addMembers(known);
-            quorum.configure(known);
+            settings = startSettings.withFurtherMembers(PeerAddresses.addresses(change));
+            election.addMembers();
             return;
         }
-        PeerSettings next = settings.withMembers(PeerAddresses.addresses(change));
-        election.configure(next, PeerAddresses.proposedAddresses(change));
-        quorum.configure(next);
+        PeerSettings before = settings;
+        settings = startSettings.withMembers(PeerAddresses.addresses(change));
+        election.configure(before, PeerAddresses.proposedAddresses(change));
         configThread.execute(() -> configWriter.accept(change));
-    }
-
-    private void heard(long peer, Notification vote) {
-        if (listsAreFiles) {
-            addresses.hear(peer, vote.config(), settings);
-        }
     }
 
     /** Moves this member to other addresses. Existing connections stay until one side closes them. */
     public void move(Endpoint forElections, Endpoint forLearners) {
-        election.move(forElections, names);
-        quorum.move(forLearners, names);
+        election.socket.move(forElections, names);
+        quorum.socket.move(forLearners, names);
     }
 
     /** Returns the lookup of host names. */
@@ -220,28 +228,62 @@ public final class PeerTransport implements PeerConnections {
 
     /** Returns how many connections ended for this reason since the start. */
     public long refusedCount(PeerRefusalReason reason) {
-        return refusals.count(reason);
-    }
-
-    /** Returns the address for votes with the actual port, also if the configured port is 0. */
-    public InetSocketAddress electionAddress() {
-        return election.address();
-    }
-
-    /** Returns the address for learners with the actual port, also if the configured port is 0. */
-    public InetSocketAddress quorumAddress() {
-        return quorum.address();
+        return refusalCounts.getOrDefault(reason, 0L);
     }
 
     /** Closes both ports and all connections. The state machine receives no events for that. */
     public void close() {
+        closed = true;
         election.close();
         quorum.close();
         if (tls != null) {
             tls.close();
         }
-        sasl.close();
+        logins.close();
+        loginChecks.close();
         workers.shutdown();
         configThread.shutdown();
+    }
+
+    // For the ports and their connections
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Returns the settings with the current members. */
+    PeerSettings settings() {
+        return settings;
+    }
+
+    /** Passes an event to the state machine. It can execute commands before this method returns. */
+    void report(ServerInput event) {
+        if (!closed) {
+            stateMachine.accept(event);
+        }
+    }
+
+    /** Shows the quorum port a received vote, which can contain another address of a member in this server's file. */
+    void heard(long peer, Notification vote) {
+        if (listsAreFiles && startSettings.isPeer(peer)) {
+            quorum.hear(peer, vote.config());
+        }
+    }
+
+    /**
+     * Counts a connection that this member ends, and logs it.
+     *
+     * @param who the number of the peer, or its address
+     */
+    void refused(PeerRefusalReason reason, Object who, String detail) {
+        long total = refusalCounts.merge(reason, 1L, Long::sum);
+        if (refusalLog.tryPass(reason, who, System.nanoTime())) {
+            LOG.warn("connection of a member ended reason={} peer={} detail={} total={}", reason, who, detail, total);
+        }
+    }
+
+    /** Runs a task on the event loop after a time. */
+    Future<?> schedule(long millis, Runnable task) {
+        return eventLoop.executor().schedule(task, millis, TimeUnit.MILLISECONDS);
     }
 }

@@ -1,0 +1,589 @@
+package dev.baton.server.net.peer;
+
+import dev.baton.server.net.Endpoint;
+import dev.baton.server.net.FrameBuffer;
+import dev.baton.server.statemachine.ServerInput;
+import dev.baton.server.zab.PeerConnectionType;
+import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.election.Notification;
+import dev.baton.server.zab.election.PeerState;
+import dev.baton.server.zab.wire.ElectionCodec;
+import dev.baton.server.zab.wire.ElectionHello;
+import dev.baton.server.zab.wire.QuorumFrames;
+import dev.baton.wire.io.MalformedRecordException;
+import dev.baton.wire.io.WireReader;
+import dev.baton.wire.io.WireWriter;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The rules of the election port. There is one connection for each pair of members, and the member with the larger
+ * number opens it. The other member can only connect to ask for a connection, and then it closes its own one. While
+ * there is no connection to a peer, this member tries again at growing intervals.
+ *
+ * <p>A connection begins with the hello message of the caller and its login. Then both sides send votes in frames.
+ *
+ * @protocol quorum-wire.md#2-election-connections
+ */
+final class ElectionPort extends PeerPort {
+    private static final Logger LOG = LoggerFactory.getLogger(ElectionPort.class);
+    private static final int RETRY_MILLIS_MIN = 50;
+    private static final int RETRY_MILLIS_MAX = 1_000;
+    private static final int PORT_MAX = 65_535;
+
+    /** If a member replaces a settled connection this often in a minute, two servers seem to have its number. */
+    private static final int REPLACED_MAX = 3;
+
+    private static final int REPLACED_WINDOW_MILLIS = 60_000;
+    static final int SETTLED_MILLIS = 300;
+
+    /** Time for the event loop to notice that the peer has closed a connection that it replaces. */
+    static final int REPLACED_MILLIS = 500;
+
+    /** Time for a peer to close a connection that it does not need. */
+    private static final int HANG_UP_MILLIS = 2_000;
+
+    /** Time for the first packet of an optional login. Afterwards the peer has none. */
+    private static final int LOGIN_MILLIS = 1_000;
+
+    /** The votes of two members can cross, so two votes without a reply are normal. */
+    private static final int UNANSWERED_MAX = 3;
+
+    /** Largest number of unlisted members that can connect. */
+    private static final int STRANGERS_MAX = 16;
+
+    private final SortedMap<Long, Peer> peers = new TreeMap<>();
+
+    /** The hello messages of the anonymous connections that wait for a login. */
+    private final Map<PeerConnection, ElectionHello> hellos = new HashMap<>();
+
+    ElectionPort(PeerNetwork network) {
+        super(network, PeerConnectionType.ELECTION);
+        listedPeers().forEach(serverId -> peers.put(serverId, new Peer(serverId)));
+    }
+
+    /** Returns the other listed members with which this member exchanges votes. */
+    private List<Long> listedPeers() {
+        return network.settings().members().keySet().stream()
+                .filter(this::isListed)
+                .toList();
+    }
+
+    private boolean isListed(long serverId) {
+        return network.settings().isPeer(serverId) && network.settings().shareElections(serverId);
+    }
+
+    /** Begins to connect to the other members. */
+    void start() {
+        peers.values().forEach(Peer::connect);
+    }
+
+    /**
+     * Applies a changed list of members. A removed member keeps its connection until it closes it.
+     *
+     * @param before the settings before the change
+     * @param proposed addresses of members in a proposed configuration
+     */
+    void configure(PeerSettings before, SortedMap<Long, PeerSettings.Address> proposed) {
+        PeerSettings settings = network.settings();
+        for (long serverId : listedPeers()) {
+            Peer peer = peers.computeIfAbsent(serverId, Peer::new);
+            boolean moved =
+                    before.isPeer(serverId) && !before.addressOf(serverId).equals(settings.addressOf(serverId));
+            if (moved && peer.connection != null) {
+                peer.connection.close();
+            }
+            peer.otherAddress = proposed.get(serverId);
+            peer.connectNow();
+        }
+        for (Peer peer : List.copyOf(peers.values())) {
+            if (!settings.isPeer(peer.serverId) && peer.connection == null) {
+                peer.forget();
+            }
+        }
+    }
+
+    /** Connects to members that the list has got in addition. The addresses of the known members do not change. */
+    void addMembers() {
+        for (long serverId : listedPeers()) {
+            if (!peers.containsKey(serverId)) {
+                peers.computeIfAbsent(serverId, Peer::new).connect();
+            }
+        }
+    }
+
+    /**
+     * Sends a vote if there is a connection. Otherwise this method connects, unless an attempt is planned, and the state
+     * machine sends its vote again when the peer is connected.
+     */
+    void send(long serverId, Notification vote) {
+        Peer peer = peers.get(serverId);
+        if (peer == null) {
+            return;
+        }
+        if (peer.connection != null) {
+            peer.send(peer.connection, vote);
+        } else if (peer.retry == null) {
+            peer.connect();
+        }
+    }
+
+    /** Returns the peer that uses a connection, or null if the connection is anonymous, replaced or only a request. */
+    private @Nullable Peer userOf(PeerConnection connection) {
+        Peer peer = peers.get(connection.peer());
+        return peer != null && peer.connection == connection ? peer : null;
+    }
+
+    // Connections that this member opens
+
+    private byte[] hello() {
+        PeerSettings settings = network.settings();
+        PeerSettings.Address own = settings.addressOf(settings.self());
+        String host = own.host().indexOf(':') < 0 ? own.host() : "[" + own.host() + "]";
+        WireWriter out = new WireWriter();
+        new ElectionHello(ElectionHello.Form.ONE_ADDRESS, settings.self(), List.of(host + ":" + own.electionPort()))
+                .writeTo(out);
+        return out.toByteArray();
+    }
+
+    @Override
+    void onConnected(PeerConnection connection) {
+        Peer peer = peers.get(connection.peer());
+        if (peer == null) {
+            connection.close();
+        } else if (peer.serverId < network.settings().self()) {
+            peer.use(connection);
+            connection.channel().config().setAutoRead(true);
+        } else {
+            hangUp(connection);
+            peer.retryLater();
+        }
+    }
+
+    /**
+     * Ends a connection that only asked the peer to connect. With TLS 1.3, the peer checks the certificate of this member
+     * last, so this member waits for the result.
+     */
+    private void hangUp(PeerConnection connection) {
+        if (PeerTls.isUsedBy(connection.channel())) {
+            network.schedule(HANG_UP_MILLIS, connection::close);
+        } else {
+            connection.channel().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    @Override
+    void onConnectFailed(long serverId, String reason) {
+        Peer peer = peers.get(serverId);
+        if (peer != null) {
+            peer.reportFailure(reason);
+            peer.retryLater();
+        }
+    }
+
+    @Override
+    void onTlsFailure(PeerConnection connection, String reason) {
+        Peer peer = peers.get(connection.peer());
+        if (peer != null) {
+            peer.reportFailure(reason);
+        }
+    }
+
+    // Connections that this member accepts
+
+    @Override
+    void onAccepted(PeerConnection connection) {
+        limitHandshake(connection);
+    }
+
+    private void limitHandshake(PeerConnection connection) {
+        connection.onHandshakeTimeout(
+                network.settings().handshakeMillis(),
+                () -> connection.refuse(
+                        PeerRefusalReason.HANDSHAKE_TIMEOUT, hellos.containsKey(connection) ? "no login" : "no hello"));
+    }
+
+    /** Reads the hello message and the login. Returns whether the connection now belongs to a peer. */
+    private boolean readHandshake(PeerConnection connection, FrameBuffer frames) {
+        ElectionHello hello = hellos.get(connection);
+        if (hello == null) {
+            int length = ElectionHello.messageBytes(
+                    frames.array(), frames.position(), frames.position() + frames.readable());
+            if (length == QuorumFrames.INCOMPLETE) {
+                return false;
+            }
+            hello = ElectionHello.read(connection.take(length));
+            hellos.put(connection, hello);
+            if (isLoginOptional()) {
+                connection.onHandshakeTimeout(LOGIN_MILLIS, () -> continueWithoutLogin(connection));
+            }
+        }
+        return connection.takeLogin("member " + hello.sid()) && admit(connection);
+    }
+
+    private boolean isLoginOptional() {
+        PeerSecurity.Sasl sasl = network.settings().security().sasl();
+        return sasl != null && !sasl.required();
+    }
+
+    private void continueWithoutLogin(PeerConnection connection) {
+        if (connection.hasBegunLogin()) {
+            limitHandshake(connection);
+        } else {
+            admit(connection);
+        }
+    }
+
+    /** Handles a complete handshake. Returns whether the connection stays open and belongs to a peer. */
+    private boolean admit(PeerConnection connection) {
+        ElectionHello hello = hellos.remove(connection);
+        if (hello == null || !connection.checkPeer(hello.sid(), isListed(hello.sid()) || addStranger(hello))) {
+            return false;
+        }
+        Peer peer = peers.computeIfAbsent(hello.sid(), Peer::new);
+        if (peer.serverId > network.settings().self()) {
+            connection.assignTo(peer.serverId);
+            peer.use(connection);
+            return true;
+        }
+        LOG.debug("called by a member that has to be called peer={}", peer.serverId);
+        connection.close();
+        // The peer asks for a connection because it has none. So an existing connection to it is dead.
+        peer.drop(connection.channel().remoteAddress());
+        peer.hear(addressIn(hello));
+        peer.connectNow();
+        return false;
+    }
+
+    /** Adds an unlisted member with the address that it sends, if it may connect. Returns whether it may. */
+    private boolean addStranger(ElectionHello hello) {
+        PeerSettings settings = network.settings();
+        long strangers = peers.keySet().stream().filter(id -> !settings.isPeer(id)).count();
+        if (!settings.admitsUnlisted(hello.sid()) || (!peers.containsKey(hello.sid()) && strangers >= STRANGERS_MAX)) {
+            return false;
+        }
+        peers.computeIfAbsent(hello.sid(), Peer::new).otherAddress = addressIn(hello);
+        return true;
+    }
+
+    private static PeerSettings.@Nullable Address addressIn(ElectionHello hello) {
+        if (hello.addresses().isEmpty()) {
+            return null;
+        }
+        String text = hello.addresses().get(0);
+        int colon = text.lastIndexOf(':');
+        if (colon < 1 || !text.substring(colon + 1).matches("\\d{1,5}")) {
+            return null;
+        }
+        String host = text.substring(0, colon);
+        boolean bracketed = host.startsWith("[") && host.endsWith("]");
+        int port = Integer.parseInt(text.substring(colon + 1));
+        if (port > PORT_MAX) {
+            return null;
+        }
+        return new PeerSettings.Address(bracketed ? host.substring(1, host.length() - 1) : host, 0, port, true);
+    }
+
+    // All connections
+
+    @Override
+    boolean read(PeerConnection connection, FrameBuffer frames) {
+        if (connection.isAnonymous()) {
+            return readHandshake(connection, frames);
+        }
+        if (frames.readable() < Integer.BYTES) {
+            return false;
+        }
+        int length = frames.peekInt();
+        if (length < 1 || length > ElectionCodec.FRAME_BYTES_MAX) {
+            throw new MalformedRecordException("notification frame of " + length + " bytes");
+        }
+        if (frames.readable() < Integer.BYTES + length) {
+            return false;
+        }
+        frames.skip(Integer.BYTES);
+        WireReader frame = connection.take(length);
+        Peer peer = userOf(connection);
+        if (peer != null) {
+            peer.receive(frame);
+        }
+        return true;
+    }
+
+    @Override
+    void onWritabilityChanged(PeerConnection connection) {
+        Peer peer = userOf(connection);
+        if (peer != null && peer.unsent != null && connection.isWritable()) {
+            peer.send(connection, peer.unsent);
+        }
+    }
+
+    @Override
+    void onClosed(PeerConnection connection) {
+        ElectionHello hello = hellos.get(connection);
+        if (hello != null && isLoginOptional() && hello.sid() < network.settings().self()) {
+            // The peer has only asked for a connection.
+            admit(connection);
+        }
+        hellos.remove(connection);
+        Peer peer = userOf(connection);
+        if (peer == null) {
+            return;
+        }
+        peer.connection = null;
+        reportDown(peer.serverId);
+        if (network.settings().isPeer(peer.serverId) && peer.hasVoted) {
+            peer.connect();
+        } else {
+            peer.retryLater();
+        }
+    }
+
+    /** A member with which this member exchanges votes. */
+    private final class Peer {
+        final long serverId;
+
+        @Nullable
+        PeerConnection connection;
+
+        /**
+         * A second address of the peer, from its own hello message or from a proposed configuration. After a member has
+         * missed a change of addresses, it may be reachable only there.
+         */
+        PeerSettings.@Nullable Address otherAddress;
+
+        private boolean otherIsNext;
+
+        @Nullable
+        Future<?> retry;
+
+        private int retryMillis = RETRY_MILLIS_MIN;
+
+        /** Why the last attempt failed, or empty. */
+        private String failure = "";
+
+        /**
+         * Whether the peer has sent a vote on the current connection. If a peer only accepts and closes connections,
+         * the intervals between attempts grow.
+         */
+        boolean hasVoted;
+
+        /**
+         * Whether the current connection has existed for {@link #SETTLED_MILLIS}. While members start, they can replace
+         * new connections without a reason.
+         */
+        private boolean isSettled;
+
+        /** How often the peer has replaced an open connection in the last {@link #REPLACED_WINDOW_MILLIS}. */
+        private int replacedCount;
+
+        /** The newest vote, while the peer reads too slowly. */
+        @Nullable
+        Notification unsent;
+
+        /** Number of votes that this member has sent in one round since the last vote of the peer. */
+        private int unansweredCount;
+
+        private long unansweredRound;
+
+        /** When this member sent the first of these votes. */
+        private long unansweredSinceNanos;
+
+        Peer(long serverId) {
+            this.serverId = serverId;
+        }
+
+        /** Connects now instead of at the next planned attempt. */
+        void connectNow() {
+            cancelRetry();
+            connect();
+        }
+
+        void connect() {
+            PeerSettings.Address address = connection != null || isDialing(serverId) ? null : nextAddress();
+            if (address != null) {
+                dial(serverId, address, network.settings().connectMillis(), hello());
+            }
+        }
+
+        /** Returns the address for the next attempt. If there are two, the attempts alternate between them. */
+        private PeerSettings.@Nullable Address nextAddress() {
+            PeerSettings settings = network.settings();
+            PeerSettings.Address listed = settings.isPeer(serverId) ? settings.addressOf(serverId) : null;
+            if (listed == null || otherAddress == null) {
+                return listed == null ? otherAddress : listed;
+            }
+            boolean takesOther = otherIsNext;
+            otherIsNext = !takesOther;
+            return takesOther ? otherAddress : listed;
+        }
+
+        /** Stores the address that the peer sends if it differs from the listed one. The list can be too old or new. */
+        void hear(PeerSettings.@Nullable Address said) {
+            PeerSettings settings = network.settings();
+            if (said == null
+                    || !settings.unlistedAllowed()
+                    || !settings.isPeer(serverId)
+                    || said.host().equals("0.0.0.0")) {
+                return;
+            }
+            PeerSettings.Address listed = settings.addressOf(serverId);
+            otherIsNext = !said.host().equals(listed.host()) || said.electionPort() != listed.electionPort();
+            otherAddress = otherIsNext ? said : null;
+        }
+
+        /** Reports a reason once, not for each attempt. */
+        void reportFailure(String reason) {
+            if (!reason.equals(failure)) {
+                failure = reason;
+                reportUnreachable(serverId, reason);
+            }
+        }
+
+        void retryLater() {
+            if (connection != null || retry != null || peers.get(serverId) != this) {
+                return;
+            }
+            if (!network.settings().isPeer(serverId)) {
+                // The unlisted member connects again if it still needs a connection.
+                forget();
+                return;
+            }
+            retry = network.schedule(retryMillis, () -> {
+                retry = null;
+                connect();
+            });
+            retryMillis = Math.min(RETRY_MILLIS_MAX, retryMillis * 2);
+        }
+
+        private void cancelRetry() {
+            if (retry != null) {
+                retry.cancel(false);
+                retry = null;
+            }
+        }
+
+        void forget() {
+            cancelRetry();
+            cancelDial(serverId);
+            peers.remove(serverId);
+        }
+
+        /** Uses an open connection in place of an earlier one. */
+        void use(PeerConnection opened) {
+            if (network.settings().tcpKeepAlive()) {
+                opened.channel().config().setKeepAlive(true);
+            }
+            drop(opened.channel().remoteAddress());
+            cancelRetry();
+            // After a further login, the peer would replace the connection that it has just opened.
+            cancelDial(serverId);
+            connection = opened;
+            failure = "";
+            hasVoted = false;
+            unsent = null;
+            unansweredCount = 0;
+            isSettled = false;
+            network.schedule(SETTLED_MILLIS, () -> isSettled = connection == opened);
+            reportUp(serverId);
+        }
+
+        /** Stops using the connection, because the peer has opened another one from this address. */
+        void drop(InetSocketAddress newcomer) {
+            PeerConnection old = connection;
+            if (old == null) {
+                return;
+            }
+            connection = null;
+            if (isSettled) {
+                // The peer may have closed it already. A proxy can report that later than the new connection.
+                network.schedule(REPLACED_MILLIS, () -> closeReplaced(old, newcomer));
+            } else {
+                old.close();
+            }
+            reportDown(serverId);
+        }
+
+        /**
+         * Closes a replaced connection that is still open. A member leaves one after a failure of the network. Two
+         * servers with the same number do it again and again.
+         */
+        private void closeReplaced(PeerConnection old, InetSocketAddress newcomer) {
+            if (!old.channel().isActive()) {
+                return;
+            }
+            replacedCount++;
+            network.schedule(REPLACED_WINDOW_MILLIS, () -> replacedCount--);
+            if (replacedCount == REPLACED_MAX) {
+                network.report(new ServerInput.PeerDuplicated(serverId, String.valueOf(newcomer)));
+            }
+            old.close();
+        }
+
+        /**
+         * Sends a vote. If the peer reads too slowly, only the newest vote waits for it.
+         *
+         * <p>If the peer has not replied to earlier votes, this method closes the connection instead, and the members
+         * open another one. A firewall can forget an idle connection and discard its packets, and neither side notices
+         * that.
+         */
+        void send(PeerConnection current, Notification vote) {
+            if (vote.state() == PeerState.LOOKING && countUnanswered(current, vote.vote().round())) {
+                LOG.info("election connection replaced peer={} cause=no reply", serverId);
+                current.close();
+            } else if (current.isWritable()) {
+                unsent = null;
+                ElectionCodec.encode(vote, current.out());
+                current.flush();
+            } else {
+                unsent = vote;
+            }
+        }
+
+        /**
+         * Counts a vote, and returns whether the peer should have sent something. A member that has a leader replies to
+         * a vote at once. One that looks for a leader repeats its own vote as often as this member does. On a new
+         * connection the first reply can take longer, because the peer may wait for a login.
+         */
+        private boolean countUnanswered(PeerConnection current, long round) {
+            long nowNanos = current.channel().eventLoop().ticker().nanoTime();
+            if (unansweredCount == 0 || unansweredRound != round) {
+                unansweredCount = 0;
+                unansweredRound = round;
+                unansweredSinceNanos = nowNanos;
+            }
+            unansweredCount++;
+            PeerSettings settings = network.settings();
+            int limitMillis = hasVoted ? settings.replyMillis() : settings.handshakeMillis();
+            return unansweredCount >= UNANSWERED_MAX
+                    && nowNanos - unansweredSinceNanos >= TimeUnit.MILLISECONDS.toNanos(limitMillis);
+        }
+
+        /** Reads one vote. It skips a malformed one, because the next one can be valid (ZOOKEEPER-3769). */
+        void receive(WireReader frame) {
+            unansweredCount = 0;
+            Notification vote;
+            try {
+                vote = ElectionCodec.decode(frame);
+            } catch (MalformedRecordException e) {
+                LOG.debug("notification cannot be decoded peer={} cause={}", serverId, e.getMessage());
+                return;
+            }
+            hasVoted = true;
+            retryMillis = RETRY_MILLIS_MIN;
+            network.heard(serverId, vote);
+            reportMessage(serverId, new PeerMessage.Election(vote));
+        }
+    }
+}

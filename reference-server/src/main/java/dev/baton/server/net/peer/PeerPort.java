@@ -1,0 +1,318 @@
+package dev.baton.server.net.peer;
+
+import dev.baton.server.net.DescriptorBudget;
+import dev.baton.server.net.Endpoint;
+import dev.baton.server.net.FrameBuffer;
+import dev.baton.server.net.ListeningSocket;
+import dev.baton.server.statemachine.ServerInput;
+import dev.baton.server.zab.PeerConnectionType;
+import dev.baton.server.zab.PeerMessage;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.SocketChannel;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A port for other members. It accepts connections, and opens connections to the same port of other members.
+ * {@link ElectionPort} and {@link QuorumPort} add their rules in the methods that begin with "on", and in {@link #read}.
+ */
+abstract class PeerPort {
+    private static final int ANONYMOUS_MAX = 64;
+    private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
+
+    final PeerNetwork network;
+    final ListeningSocket socket;
+
+    /** The purpose of the port, for the log. */
+    final String name;
+
+    private final PeerConnectionType type;
+    private final DescriptorBudget descriptors = new DescriptorBudget(DescriptorBudget.RESERVED_FROM_MEMBERS);
+    private final Set<PeerConnection> open = new LinkedHashSet<>();
+    private final SortedMap<Long, Attempt> attempts = new TreeMap<>();
+
+    PeerPort(PeerNetwork network, PeerConnectionType type) {
+        this.network = network;
+        this.type = type;
+        this.name = type.name().toLowerCase(Locale.ROOT);
+        this.socket = new ListeningSocket(
+                network.eventLoop,
+                name,
+                new ServerBootstrap()
+                        .group(network.eventLoop.group())
+                        .channelFactory(network.eventLoop.serverChannels())
+                        .option(ChannelOption.SO_REUSEADDR, true)
+                        .option(ChannelOption.AUTO_READ, false)
+                        .childOption(ChannelOption.TCP_NODELAY, true)
+                        .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+                        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+                        .childHandler(new ChannelInitializer<SocketChannel>() {
+                            @Override
+                            protected void initChannel(SocketChannel child) {
+                                accept(child);
+                            }
+                        }));
+    }
+
+    // The rules of a port
+
+    /** Receives an accepted connection, which is anonymous. */
+    abstract void onAccepted(PeerConnection connection);
+
+    /** Receives the connection of a successful {@link #dial}. It may read nothing until its auto-read is on. */
+    abstract void onConnected(PeerConnection connection);
+
+    /** Receives the reason of a failed {@link #dial}, in a few words. */
+    abstract void onConnectFailed(long peer, String reason);
+
+    /**
+     * Takes the next message from the received bytes, if it is complete. Returns whether another one can follow.
+     *
+     * @throws dev.baton.wire.io.MalformedRecordException if the connection must end
+     */
+    abstract boolean read(PeerConnection connection, FrameBuffer frames);
+
+    /** Reports that {@link PeerConnection#isWritable} may have changed. */
+    abstract void onWritabilityChanged(PeerConnection connection);
+
+    /** Reports that TLS ends a connection, for example because the peer refuses the certificate of this member. */
+    void onTlsFailure(PeerConnection connection, String reason) {}
+
+    /** Reports the end of a connection, whichever side closed it. After {@link #close} there are no reports. */
+    abstract void onClosed(PeerConnection connection);
+
+    // Events for the state machine
+
+    final void reportUp(long peer) {
+        network.report(new ServerInput.PeerUp(peer, type));
+    }
+
+    final void reportDown(long peer) {
+        network.report(new ServerInput.PeerDown(peer, type));
+    }
+
+    final void reportUnreachable(long peer, String reason) {
+        network.report(new ServerInput.PeerUnreachable(peer, reason));
+    }
+
+    final void reportMessage(long peer, PeerMessage message) {
+        network.report(new ServerInput.FromPeer(peer, message));
+    }
+
+    // Connections
+
+    private void accept(SocketChannel channel) {
+        if (network.isClosed() || !descriptors.admits()) {
+            channel.close();
+            return;
+        }
+        long anonymous = open.stream().filter(PeerConnection::isAnonymous).count();
+        if (anonymous >= ANONYMOUS_MAX) {
+            network.refused(PeerRefusalReason.TOO_MANY, channel.remoteAddress(), anonymous + " say nothing");
+            channel.close();
+            return;
+        }
+        onAccepted(add(channel, PeerConnection.ANONYMOUS));
+        if (network.tls != null) {
+            network.tls.accept(channel);
+        }
+    }
+
+    private PeerConnection add(SocketChannel channel, long peer) {
+        PeerConnection connection = new PeerConnection(this, channel, peer);
+        open.add(connection);
+        channel.pipeline().addLast(connection);
+        return connection;
+    }
+
+    /** Forgets a connection that has ended. */
+    final void remove(PeerConnection connection) {
+        open.remove(connection);
+        if (!network.isClosed()) {
+            onClosed(connection);
+        }
+    }
+
+    /** Stops accepting connections, and closes all of them. */
+    void close() {
+        socket.close();
+        cancelDials();
+        List.copyOf(open).forEach(PeerConnection::close);
+    }
+
+    /**
+     * Opens a connection to a member that this port does not dial yet. Either {@link #onConnected} or
+     * {@link #onConnectFailed} follows, perhaps before this method returns.
+     *
+     * @param address of the member; null lets the attempt fail in a later task, because the member is not listed
+     * @param timeoutMillis time limit for each of the steps TCP, TLS and login
+     * @param hello bytes that go before the login, or null
+     */
+    final void dial(long peer, PeerSettings.@Nullable Address address, int timeoutMillis, byte @Nullable [] hello) {
+        if (network.isClosed()) {
+            return;
+        }
+        Attempt attempt = new Attempt(peer, address == null ? "" : address.host(), timeoutMillis, hello);
+        attempts.put(peer, attempt);
+        if (address == null) {
+            network.eventLoop.executor().execute(() -> attempt.fail("not a listed member"));
+        } else {
+            int port = type == PeerConnectionType.ELECTION ? address.electionPort() : address.quorumPort();
+            network.names().find(new Endpoint(address.host(), port), attempt::connect);
+        }
+    }
+
+    final boolean isDialing(long peer) {
+        return attempts.containsKey(peer);
+    }
+
+    final boolean isDialing() {
+        return !attempts.isEmpty();
+    }
+
+    /** Ends the attempt to connect to a member without a report. A login ends at once, the other steps finish first. */
+    final void cancelDial(long peer) {
+        Attempt attempt = attempts.remove(peer);
+        if (attempt != null && attempt.loggingIn != null) {
+            attempt.loggingIn.close();
+        }
+    }
+
+    final void cancelDials() {
+        List.copyOf(attempts.keySet()).forEach(this::cancelDial);
+    }
+
+    /** An attempt to open a connection. Its steps are: look up the name, TCP, TLS, hello, login. */
+    private final class Attempt extends ChannelInboundHandlerAdapter {
+        private final long peer;
+        private final String host;
+        private final int timeoutMillis;
+        private final byte @Nullable [] hello;
+        private @Nullable SocketChannel loggingIn;
+
+        Attempt(long peer, String host, int timeoutMillis, byte @Nullable [] hello) {
+            this.peer = peer;
+            this.host = host;
+            this.timeoutMillis = timeoutMillis;
+            this.hello = hello;
+        }
+
+        void connect(@Nullable InetSocketAddress address) {
+            if (address == null) {
+                fail("unknown host " + host);
+                return;
+            }
+            new Bootstrap()
+                    .group(network.eventLoop.group())
+                    .channelFactory(network.eventLoop.socketChannels())
+                    .disableResolver()
+                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMillis)
+                    .option(ChannelOption.TCP_NODELAY, true)
+                    .option(ChannelOption.AUTO_READ, false)
+                    .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+                    .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+                    .handler(this)
+                    .connect(address)
+                    .addListener((ChannelFuture made) -> {
+                        if (made.isSuccess()) {
+                            secure((SocketChannel) made.channel());
+                        } else {
+                            fail(textOf(made.cause()));
+                        }
+                    });
+        }
+
+        private void secure(SocketChannel channel) {
+            if (network.tls == null) {
+                logIn(channel, "");
+            } else {
+                network.tls.connect(channel, host, timeoutMillis, failure -> logIn(channel, failure));
+            }
+        }
+
+        private void logIn(SocketChannel channel, String tlsFailure) {
+            if (endsAfter(channel, tlsFailure)) {
+                return;
+            }
+            if (hello != null) {
+                channel.writeAndFlush(Unpooled.wrappedBuffer(hello), channel.voidPromise());
+            }
+            PeerSecurity.Sasl sasl = network.settings().security().sasl();
+            if (sasl == null || sasl.login() == null) {
+                finish(channel, "");
+                return;
+            }
+            loggingIn = channel;
+            PeerLogin login = new PeerLogin(
+                    channel, sasl.login(), host, network.logins, timeoutMillis, failure -> finish(channel, failure));
+            channel.pipeline().addLast(login);
+        }
+
+        private void finish(SocketChannel channel, String loginFailure) {
+            if (!endsAfter(channel, loginFailure)) {
+                attempts.remove(peer);
+                onConnected(add(channel, peer));
+            }
+        }
+
+        /** Ends the attempt if it is cancelled or its last step has failed. Returns whether it has ended. */
+        private boolean endsAfter(SocketChannel channel, String failure) {
+            boolean ends = attempts.get(peer) != this || !failure.isEmpty();
+            if (ends) {
+                channel.close();
+                fail(failure);
+            }
+            return ends;
+        }
+
+        void fail(String reason) {
+            if (attempts.remove(peer, this)) {
+                onConnectFailed(peer, reason);
+            }
+        }
+
+        /** Closes a channel that fails before it has a further handler. */
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            if (ctx.pipeline().last() == this) {
+                ctx.close();
+            } else {
+                ctx.fireExceptionCaught(cause);
+            }
+        }
+    }
+
+    /** Returns the reason of a failure to connect as operators see it. */
+    static String textOf(Throwable cause) {
+        if (cause instanceof ConnectTimeoutException) {
+            return "no answer";
+        }
+        String text = cause.getMessage();
+        if (text == null) {
+            // A channel that closes before it is connected fails without a message.
+            return "connection ended";
+        }
+        String lowerCase = text.toLowerCase(Locale.ROOT);
+        return Stream.of("connection refused", "connection reset")
+                .filter(lowerCase::contains)
+                .findFirst()
+                .orElse(text);
+    }
+}

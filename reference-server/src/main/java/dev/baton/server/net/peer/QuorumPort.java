@@ -1,0 +1,406 @@
+package dev.baton.server.net.peer;
+
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.net.FrameBuffer;
+import dev.baton.server.statemachine.PeerCommand;
+import dev.baton.server.statemachine.ServerInput;
+import dev.baton.server.storage.SnapshotReceiver;
+import dev.baton.server.storage.Storage;
+import dev.baton.server.zab.PeerConnectionType;
+import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.wire.QuorumCodec;
+import dev.baton.server.zab.wire.QuorumFrames;
+import dev.baton.server.zab.wire.SnapshotStream;
+import dev.baton.wire.io.MalformedRecordException;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The rules of the quorum port: for the connections of learners to this member, and for the one from this member to its
+ * leader. The port always listens, because a learner can finish the election before this member does. While this member
+ * follows a leader, it refuses learners.
+ *
+ * <p>A connection begins with the login of the learner. Then it transports packets, and between them the byte stream of
+ * a snapshot. Sent packets wait for {@link #flush()}, so each turn of the event loop causes one write.
+ *
+ * @protocol quorum-wire.md#4-quorum-stream-quorumpacket
+ */
+final class QuorumPort extends PeerPort {
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumPort.class);
+    private static final int FIRST_PACKET_BYTES_MAX = 4096;
+    private static final int SNAPSHOT_STRING_BYTES_MAX = 128 << 20;
+    private static final long SNAPSHOT_BYTES_PENDING_MAX = 16L << 20;
+    private static final long SNAPSHOT_RETRY_MILLIS = 5;
+
+    private final Storage storage;
+    private final LongSupplier snapshotBytesPending;
+    private final Executor workers;
+
+    /** The connections that the state machine knows, by peer. It receives no events from other ones. */
+    private final SortedMap<Long, PeerConnection> connections = new TreeMap<>();
+
+    private final Queue<PeerConnection> unflushed = new ArrayDeque<>();
+    private final Set<PeerConnection> congested = new HashSet<>();
+    private final Map<PeerConnection, LogStreamer> streamers = new HashMap<>();
+    private @Nullable PeerConnection toLeader;
+    private @Nullable IncomingSnapshot snapshot;
+
+    /** The list of members in the last vote of each peer. */
+    private final Map<Long, String> votedLists = new HashMap<>();
+
+    /** The addresses that peers have for themselves, if they differ from this server's file. */
+    private final Map<Long, PeerSettings.Address> otherAddresses = new HashMap<>();
+
+    private boolean triesOther;
+
+    QuorumPort(PeerNetwork network, Storage storage, LongSupplier snapshotBytesPending, Executor workers) {
+        super(network, PeerConnectionType.QUORUM);
+        this.storage = storage;
+        this.snapshotBytesPending = snapshotBytesPending;
+        this.workers = workers;
+    }
+
+    private boolean isKnown(PeerConnection connection) {
+        return connections.get(connection.peer()) == connection;
+    }
+
+    // The connection to the leader
+
+    /** Connects to a leader. If it has sent another address than the listed one, the attempts alternate between them. */
+    void connect(long leader) {
+        cancelDials();
+        disconnect(leader);
+        PeerSettings settings = network.settings();
+        PeerSettings.Address where = null;
+        if (settings.isPeer(leader)) {
+            PeerSettings.Address other = otherAddresses.get(leader);
+            triesOther = other != null && !triesOther;
+            where = triesOther ? other : settings.addressOf(leader);
+        }
+        dial(leader, where, settings.leaderConnectMillis(), null);
+    }
+
+    /**
+     * Stores the address that a member has for itself. Each vote contains the list in the file of its sender. After a
+     * member has moved, its own file may be the only correct one.
+     */
+    void hear(long peer, String list) {
+        if (list.equals(votedLists.put(peer, list))) {
+            return;
+        }
+        PeerSettings.Address listed = network.settings().addressOf(peer);
+        PeerSettings.Address told = addressIn(list, peer);
+        if (told == null || (told.host().equals(listed.host()) && told.quorumPort() == listed.quorumPort())) {
+            otherAddresses.remove(peer);
+            return;
+        }
+        otherAddresses.put(peer, told);
+        LOG.warn(
+                "member {} says that it is reached at {}:{}, and this server's file has it at {}:{}. Both are tried;"
+                        + " correct the file",
+                peer,
+                told.host(),
+                told.quorumPort(),
+                listed.host(),
+                listed.quorumPort());
+    }
+
+    private static PeerSettings.@Nullable Address addressIn(String list, long peer) {
+        if (list.isEmpty()) {
+            return null;
+        }
+        try {
+            EnsembleMember own = EnsembleConfig.parse(list).members().get(peer);
+            if (own == null || own.host().equals("0.0.0.0") || own.host().equals("::")) {
+                return null;
+            }
+            return new PeerSettings.Address(own.host(), own.quorumPort(), own.electionPort(), own.voter());
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    @Override
+    void onConnected(PeerConnection connection) {
+        connections.put(connection.peer(), connection);
+        toLeader = connection;
+        reportUp(connection.peer());
+        connection.channel().config().setAutoRead(true);
+    }
+
+    @Override
+    void onConnectFailed(long leader, String reason) {
+        reportUnreachable(leader, reason);
+        reportDown(leader);
+    }
+
+    // The connections of learners
+
+    @Override
+    void onAccepted(PeerConnection connection) {
+        connection.onHandshakeTimeout(
+                network.settings().handshakeMillis(),
+                () -> connection.refuse(PeerRefusalReason.HANDSHAKE_TIMEOUT, "no packet"));
+    }
+
+    /** Handles the first packet of a learner. The connection replaces an earlier one of the same learner. */
+    private void admit(PeerConnection connection, @Nullable PeerMessage first) {
+        if (!(first instanceof PeerMessage.LearnerInfo info)) {
+            throw new MalformedRecordException("a learner does not begin with " + first);
+        }
+        long learner = info.sid();
+        PeerSettings settings = network.settings();
+        if (!connection.checkPeer(learner, settings.isPeer(learner) || settings.admitsUnlisted(learner))) {
+            return;
+        }
+        if (isDialing() || toLeader != null) {
+            connection.refuse(PeerRefusalReason.NOT_LEADING, "member " + learner);
+            return;
+        }
+        PeerConnection old = connections.get(learner);
+        if (old != null) {
+            forget(old);
+            reportDown(learner);
+        }
+        connection.assignTo(learner);
+        connections.put(learner, connection);
+        reportUp(learner);
+        reportMessage(learner, info);
+    }
+
+    // Sending
+
+    /** Executes a command of the state machine. A command for a peer without a connection has no effect. */
+    void execute(PeerCommand command) {
+        PeerConnection connection = connections.get(command.peer());
+        if (connection == null) {
+            return;
+        }
+        switch (command.kind()) {
+            case SEND -> send(connection, ((PeerCommand.Send) command).message());
+            case STREAM_LOG -> streamLog(connection, (PeerCommand.StreamLog) command);
+            case SNAPSHOT_BEGIN -> send(connection, new PeerMessage.Snap(((PeerCommand.SnapshotBegin) command).zxid()));
+            case SNAPSHOT_BYTES -> connection.sendRaw(((PeerCommand.SnapshotBytes) command).bytes());
+            case SNAPSHOT_END -> connection.sendRaw(SnapshotStream.signature());
+            case CONNECT, DISCONNECT -> throw new IllegalStateException(command.kind() + " sends nothing");
+        }
+    }
+
+    private void send(PeerConnection connection, PeerMessage message) {
+        boolean isFirst = connection.out().isEmpty();
+        QuorumCodec.encode(message, connection.out());
+        if (connection.out().size() >= PeerConnection.BURST_BYTES) {
+            connection.flush();
+        } else if (isFirst) {
+            unflushed.add(connection);
+        }
+    }
+
+    /** Sends the packets that wait. */
+    void flush() {
+        while (!unflushed.isEmpty()) {
+            unflushed.remove().flush();
+        }
+    }
+
+    /** Sends a part of the log to a learner. The state machine sends it nothing else until that is finished. */
+    private void streamLog(PeerConnection connection, PeerCommand.StreamLog command) {
+        LogStreamer streamer =
+                new LogStreamer(storage, workers, connection, command.afterZxid(), command.upToZxid(), (zxid, ok) -> {
+                    streamers.remove(connection);
+                    network.report(new ServerInput.LogStreamed(connection.peer(), zxid, ok));
+                });
+        streamers.put(connection, streamer);
+        streamer.next();
+    }
+
+    @Override
+    void onWritabilityChanged(PeerConnection connection) {
+        boolean full = !connection.isWritable();
+        LogStreamer streamer = streamers.get(connection);
+        if (streamer != null && !full) {
+            streamer.next();
+        }
+        if (isKnown(connection) && (full ? congested.add(connection) : congested.remove(connection))) {
+            laterIfKnown(connection, () -> network.report(new ServerInput.PeerCongestion(connection.peer(), full)));
+        }
+        connection.refuseIfStalledFor(network.settings().leaderConnectMillis());
+    }
+
+    /**
+     * Runs a report in a later task of the event loop, because the caller can run while commands are executed. By then a
+     * command may have closed the connection.
+     */
+    private void laterIfKnown(PeerConnection connection, Runnable report) {
+        network.eventLoop.executor().execute(() -> {
+            if (isKnown(connection)) {
+                report.run();
+            }
+        });
+    }
+
+    // Receiving
+
+    @Override
+    boolean read(PeerConnection connection, FrameBuffer frames) {
+        if (snapshot != null && snapshot.isArrivingOn(connection)) {
+            return snapshot.read(frames);
+        }
+        boolean isFirst = connection.isAnonymous();
+        if (isFirst && !connection.takeLogin("learner")) {
+            return false;
+        }
+        int max = isFirst ? FIRST_PACKET_BYTES_MAX : network.settings().packetBytesMax();
+        int length =
+                QuorumFrames.packetBytes(frames.array(), frames.position(), frames.position() + frames.readable(), max);
+        if (length == QuorumFrames.INCOMPLETE) {
+            return false;
+        }
+        PeerMessage message = QuorumCodec.decode(connection.take(length));
+        if (isFirst) {
+            admit(connection, message);
+        } else if (message == null) {
+            LOG.debug("packet of a later version ignored peer={}", connection.peer());
+        } else {
+            receive(connection, message);
+        }
+        return true;
+    }
+
+    private void receive(PeerConnection connection, PeerMessage message) {
+        switch (message.kind()) {
+            case DIFF -> logSynchronising(connection, "DIFF", ((PeerMessage.Diff) message).zxid());
+            case TRUNC -> logSynchronising(connection, "TRUNC", ((PeerMessage.Trunc) message).zxid());
+            case SNAP -> logSynchronising(connection, "SNAP", ((PeerMessage.Snap) message).zxid());
+            default -> {
+                // The other packets need no log line.
+            }
+        }
+        reportMessage(connection.peer(), message);
+        if (message instanceof PeerMessage.Snap snap && connection == toLeader) {
+            snapshot = new IncomingSnapshot(connection, storage.receiveSnapshot(snap.zxid()));
+        }
+    }
+
+    private static void logSynchronising(PeerConnection connection, String by, long zxid) {
+        LOG.info("synchronising leader={} by={} zxid=0x{}", connection.peer(), by, Long.toHexString(zxid));
+    }
+
+    /** A snapshot from the leader, from its first byte until the storage has checked it. */
+    private final class IncomingSnapshot {
+        final PeerConnection connection;
+        final SnapshotReceiver receiver;
+        private final SnapshotStream stream = new SnapshotStream(SNAPSHOT_STRING_BYTES_MAX);
+        private boolean complete;
+
+        IncomingSnapshot(PeerConnection connection, SnapshotReceiver receiver) {
+            this.connection = connection;
+            this.receiver = receiver;
+        }
+
+        boolean isArrivingOn(PeerConnection other) {
+            return other == connection && !complete;
+        }
+
+        /** Passes the received part to the storage. Returns whether packets can follow in the received bytes. */
+        boolean read(FrameBuffer frames) {
+            frames.skip(stream.take(frames.array(), frames.position(), frames.readable(), receiver::write));
+            complete = stream.isEnded();
+            network.report(new ServerInput.SnapshotProgress(connection.peer(), complete));
+            if (!complete) {
+                waitForDisk();
+            } else if (snapshot == this) {
+                receiver.finish();
+            }
+            return complete;
+        }
+
+        /** Stops reading while the disk is too slow. */
+        private void waitForDisk() {
+            boolean full = snapshotBytesPending.getAsLong() > SNAPSHOT_BYTES_PENDING_MAX;
+            connection.channel().config().setAutoRead(!full);
+            if (full) {
+                network.schedule(SNAPSHOT_RETRY_MILLIS, this::waitForDisk);
+            }
+        }
+    }
+
+    /** Handles the result of the storage's check of a snapshot, unless its connection has ended. */
+    void snapshotReceived(SnapshotReceiver receiver, boolean ok) {
+        if (snapshot == null || snapshot.receiver != receiver) {
+            return;
+        }
+        PeerConnection connection = snapshot.connection;
+        snapshot = null;
+        if (ok) {
+            network.report(new ServerInput.SnapshotReceived(connection.peer(), receiver.zxid()));
+        } else {
+            connection.refuse(PeerRefusalReason.BAD_SNAPSHOT, "0x" + Long.toHexString(receiver.zxid()));
+        }
+    }
+
+    // The end of a connection
+
+    /** Closes the connection to a peer, or ends the attempt to open it. The state machine receives no event. */
+    void disconnect(long peer) {
+        cancelDial(peer);
+        PeerConnection connection = connections.get(peer);
+        if (connection != null) {
+            // The peer can still use the packets of earlier commands.
+            connection.flush();
+            forget(connection);
+        }
+    }
+
+    @Override
+    void onClosed(PeerConnection connection) {
+        if (isKnown(connection)) {
+            endTransfers(connection);
+            laterIfKnown(connection, () -> {
+                forget(connection);
+                reportDown(connection.peer());
+            });
+        }
+    }
+
+    /** Closes a connection. The state machine receives no further events from it. */
+    private void forget(PeerConnection connection) {
+        connections.remove(connection.peer());
+        congested.remove(connection);
+        if (toLeader == connection) {
+            toLeader = null;
+        }
+        endTransfers(connection);
+        connection.close();
+    }
+
+    private void endTransfers(PeerConnection connection) {
+        if (snapshot != null && snapshot.connection == connection) {
+            snapshot.receiver.abort();
+            snapshot = null;
+        }
+        LogStreamer streamer = streamers.remove(connection);
+        if (streamer != null) {
+            streamer.cancel();
+        }
+    }
+
+    @Override
+    void close() {
+        List.copyOf(connections.values()).forEach(this::forget);
+        super.close();
+    }
+}
