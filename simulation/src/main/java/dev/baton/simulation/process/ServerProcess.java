@@ -82,8 +82,7 @@ final class ServerProcess {
                 () -> 0,
                 driver::input,
                 change -> {},
-                new PeerNetwork.Blocking(
-                        worker, worker, name -> SimSockets.ip(Integer.parseInt(name.substring(HOST.length())), name)));
+                new PeerNetwork.Blocking(worker, worker, SimSockets::resolve));
     }
 
     private static PeerSettings settings(ZabConfig config, boolean unlistedAllowed) {

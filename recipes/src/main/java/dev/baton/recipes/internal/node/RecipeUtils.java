@@ -16,12 +16,14 @@ import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
 import dev.baton.client.error.UnimplementedException;
 import dev.baton.client.event.ConnectionState;
+import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.event.Watcher;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.data.CreateMode;
 import dev.baton.data.WatcherType;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
+import dev.baton.recipes.internal.statemachine.SessionEvents;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.List;
@@ -97,6 +99,33 @@ public final class RecipeUtils {
             return known.retryable() ? NodeFailure.TRANSIENT : NodeFailure.REFUSED;
         }
         return NodeFailure.REFUSED;
+    }
+
+    /** Returns the event for a change of the client's state. */
+    public static Consumer<SessionEvents> eventOf(ConnectionStateChange change) {
+        return switch (change.current()) {
+            case CONNECTED -> events -> events.sessionUp(change.newSessionId());
+            case CONNECTING, SUSPENDED, READ_ONLY -> SessionEvents::sessionDown;
+            case LOST -> events -> events.sessionLost(change.oldSessionId());
+            case AUTH_FAILED, CLOSED -> SessionEvents::clientClosed;
+        };
+    }
+
+    /** Returns the event for the present state of a client. Add the listener for later changes first. */
+    public static Consumer<SessionEvents> firstEventOf(BatonClient client) {
+        ConnectionState state = client.state();
+        long session = client.sessionId();
+        if (state.isFinal()) {
+            return SessionEvents::clientClosed;
+        }
+        return state == ConnectionState.CONNECTED && session != 0
+                ? events -> events.sessionUp(session)
+                : SessionEvents::sessionDown;
+    }
+
+    /** Sends a sync before the read that follows, if it is needed. The read counts only if the sync succeeds. */
+    public static CompletableFuture<?> syncIf(boolean needed, BatonClient client, String path) {
+        return needed ? client.syncAsync(path) : CompletableFuture.completedFuture(path);
     }
 
     /** Returns the result of a call. If the call throws, for example because of user code, returns a failed future. */

@@ -1,0 +1,128 @@
+package dev.baton.recipes.lock;
+
+import dev.baton.client.Transaction;
+import dev.baton.client.error.ErrorContext;
+import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.CallbackFuture;
+import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.LockState;
+import dev.baton.recipes.LostReason;
+import dev.baton.recipes.internal.node.Callbacks;
+import dev.baton.recipes.internal.node.Followable;
+import dev.baton.recipes.internal.node.RecipeUtils;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/** The handle of one member of a {@link CohortLock}. The members share one acquisition. */
+final class CohortHandle implements LockHandle, Followable<LockState> {
+    private final LockHandle shared;
+    private final Runnable leave;
+    private final CompletableFuture<LostReason> lost;
+    private final AtomicBoolean released = new AtomicBoolean();
+    private final LockStateRelay states;
+    private final Callbacks callbacks;
+
+    CohortHandle(LockHandle shared, Runnable leave) {
+        this.shared = shared;
+        this.leave = leave;
+        this.lost = new CompletableFuture<>();
+        this.states = new LockStateRelay(shared);
+        this.callbacks = CallbackThreads.of(shared);
+        CallbackFuture.sourceOf(shared.lost()).thenAccept(reason -> {
+            if (!released.get()) {
+                lost.complete(reason);
+            }
+        });
+    }
+
+    @Override
+    public long fencingToken() {
+        return shared.fencingToken();
+    }
+
+    @Override
+    public String path() {
+        return shared.path();
+    }
+
+    @Override
+    public long sessionId() {
+        return shared.sessionId();
+    }
+
+    @Override
+    public LockState state() {
+        return released.get() ? LockState.RELEASED : shared.state();
+    }
+
+    @Override
+    public boolean isHeld() {
+        return !released.get() && shared.isHeld();
+    }
+
+    @Override
+    public void requireHeld() {
+        if (released.get()) {
+            throw RecipeUtils.withStackTrace(new LockLostException(new ErrorContext("lock", path(), 0), "RELEASED"));
+        }
+        shared.requireHeld();
+    }
+
+    @Override
+    public Duration remainingLease() {
+        return released.get() ? Duration.ZERO : shared.remainingLease();
+    }
+
+    @Override
+    public CompletableFuture<LostReason> lost() {
+        return callbacks.result(lost.copy());
+    }
+
+    @Override
+    public CompletableFuture<Void> revocationRequested() {
+        return shared.revocationRequested();
+    }
+
+    @Override
+    public ListenerRegistration addListener(Consumer<LockState> listener) {
+        return callbacks.subscribe(this::follow, listener);
+    }
+
+    @Override
+    public ListenerRegistration follow(Consumer<LockState> listener) {
+        return states.subscribe(listener);
+    }
+
+    @Override
+    public Callbacks callbacks() {
+        return callbacks;
+    }
+
+    @Override
+    public Transaction fence(Transaction transaction) {
+        return shared.fence(transaction);
+    }
+
+    @Override
+    public void release() {
+        if (state() != LockState.LOST && released.compareAndSet(false, true)) {
+            states.end(LockState.RELEASED);
+        }
+        leave.run();
+    }
+
+    @Override
+    public CompletableFuture<Void> releaseAsync() {
+        release();
+        // the handle of the last member deletes the znode, and that need not be this one
+        return shared.state() == LockState.RELEASED ? shared.releaseAsync() : CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public String toString() {
+        return "LockHandle[" + path() + ", token=" + fencingToken() + ", " + state() + ", shared]";
+    }
+}
