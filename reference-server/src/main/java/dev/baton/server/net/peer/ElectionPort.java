@@ -1,6 +1,5 @@
 package dev.baton.server.net.peer;
 
-import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.FrameBuffer;
 import dev.baton.server.statemachine.ServerInput;
 import dev.baton.server.zab.PeerConnectionType;
@@ -269,7 +268,8 @@ final class ElectionPort extends PeerPort {
     /** Adds an unlisted member with the address that it sends, if it may connect. Returns whether it may. */
     private boolean addStranger(ElectionHello hello) {
         PeerSettings settings = network.settings();
-        long strangers = peers.keySet().stream().filter(id -> !settings.isPeer(id)).count();
+        long strangers =
+                peers.keySet().stream().filter(id -> !settings.isPeer(id)).count();
         if (!settings.admitsUnlisted(hello.sid()) || (!peers.containsKey(hello.sid()) && strangers >= STRANGERS_MAX)) {
             return false;
         }
@@ -332,7 +332,9 @@ final class ElectionPort extends PeerPort {
     @Override
     void onClosed(PeerConnection connection) {
         ElectionHello hello = hellos.get(connection);
-        if (hello != null && isLoginOptional() && hello.sid() < network.settings().self()) {
+        if (hello != null
+                && isLoginOptional()
+                && hello.sid() < network.settings().self()) {
             // The peer has only asked for a connection.
             admit(connection);
         }
@@ -539,7 +541,8 @@ final class ElectionPort extends PeerPort {
          * that.
          */
         void send(PeerConnection current, Notification vote) {
-            if (vote.state() == PeerState.LOOKING && countUnanswered(current, vote.vote().round())) {
+            if (vote.state() == PeerState.LOOKING
+                    && countUnanswered(current, vote.vote().round())) {
                 LOG.info("election connection replaced peer={} cause=no reply", serverId);
                 current.close();
             } else if (current.isWritable()) {

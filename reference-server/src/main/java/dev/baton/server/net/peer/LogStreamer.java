@@ -36,7 +36,13 @@ final class LogStreamer {
     private boolean ended;
     private @Nullable LogCursor cursor;
 
-    LogStreamer(Storage storage, Executor worker, PeerConnection learner, long afterZxid, long upToZxid, Listener listener) {
+    LogStreamer(
+            Storage storage,
+            Executor worker,
+            PeerConnection learner,
+            long afterZxid,
+            long upToZxid,
+            Listener listener) {
         this.storage = storage;
         this.worker = worker;
         this.learner = learner;

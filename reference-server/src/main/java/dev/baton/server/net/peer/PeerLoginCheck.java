@@ -2,7 +2,6 @@ package dev.baton.server.net.peer;
 
 import dev.baton.server.auth.SaslStep;
 import dev.baton.server.net.FrameBuffer;
-import dev.baton.server.net.ProofWorkers;
 import dev.baton.server.net.sasl.KerberosAcceptor;
 import dev.baton.server.net.sasl.KerberosInitiator;
 import dev.baton.server.net.sasl.SaslExchange;
@@ -13,7 +12,6 @@ import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 import io.netty.channel.socket.SocketChannel;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**

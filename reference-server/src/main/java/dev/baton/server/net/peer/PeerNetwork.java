@@ -1,17 +1,12 @@
 package dev.baton.server.net.peer;
 
-import dev.baton.server.net.FrameBuffer.SharedArray;
-import dev.baton.server.net.ProofWorkers;
-import dev.baton.server.net.RefusalLogLimiter;
-import java.util.EnumMap;
-import java.util.Map;
-import java.util.concurrent.Future;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.server.driver.PeerConnections;
 import dev.baton.server.net.Endpoint;
+import dev.baton.server.net.FrameBuffer.SharedArray;
 import dev.baton.server.net.NameLookup;
+import dev.baton.server.net.ProofWorkers;
+import dev.baton.server.net.RefusalLogLimiter;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.statemachine.EnsembleConfigChange;
 import dev.baton.server.statemachine.PeerCommand;
@@ -21,10 +16,12 @@ import dev.baton.server.storage.Storage;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.election.Notification;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
@@ -33,6 +30,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connects a member with the other members through its two ports, and has what both of them need. The thread that
@@ -105,7 +104,14 @@ public final class PeerNetwork implements PeerConnections {
             LongSupplier snapshotBytesPending,
             Consumer<ServerInput> stateMachine,
             Consumer<EnsembleConfigChange> configWriter) {
-        this(eventLoop, settings, storage, snapshotBytesPending, stateMachine, configWriter, Blocking.threads(eventLoop));
+        this(
+                eventLoop,
+                settings,
+                storage,
+                snapshotBytesPending,
+                stateMachine,
+                configWriter,
+                Blocking.threads(eventLoop));
     }
 
     /** Creates the network with other executors for blocking work. */

@@ -1,6 +1,5 @@
 package dev.baton.server.net.peer;
 
-import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.tls.CertificateNames;
 import dev.baton.server.net.tls.TlsDetector;
 import dev.baton.server.net.tls.TlsHandler;
@@ -34,7 +33,8 @@ final class PeerTls {
         this.handshakeMillis = handshakeMillis;
         this.network = network;
         // Each port limits the connections that have not introduced themselves, so this needs no limit.
-        this.handshakes = new TlsHandshakeLimiter(settings.material(), 0, network.eventLoop.workerThreads("baton-peer-tls"));
+        this.handshakes =
+                new TlsHandshakeLimiter(settings.material(), 0, network.eventLoop.workerThreads("baton-peer-tls"));
     }
 
     /** Prepares an accepted connection whose handlers are complete. They receive only decrypted bytes. */

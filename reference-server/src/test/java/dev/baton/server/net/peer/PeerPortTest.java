@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 class PeerPortTest {
     @Test
     void eachFailureHasAReason() {
-        assertThat(PeerPort.textOf(new ConnectTimeoutException("after 1000 ms"))).isEqualTo("no answer");
+        assertThat(PeerPort.textOf(new ConnectTimeoutException("after 1000 ms")))
+                .isEqualTo("no answer");
         assertThat(PeerPort.textOf(new ConnectException("finishConnect(..) failed: Connection refused: zk1/10.0.0.1")))
                 .isEqualTo("connection refused");
         assertThat(PeerPort.textOf(

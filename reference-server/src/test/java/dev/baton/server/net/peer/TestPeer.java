@@ -30,8 +30,7 @@ final class TestPeer implements AutoCloseable {
         storage.onReceived(
                 (receiver, ok) -> eventLoop.executor().execute(() -> network.snapshotReceived(receiver, ok)));
         PeerSettings.Address own = settings.members().get(settings.self());
-        network
-                .bind(new Endpoint(own.host(), own.electionPort()), new Endpoint(own.host(), own.quorumPort()))
+        network.bind(new Endpoint(own.host(), own.electionPort()), new Endpoint(own.host(), own.quorumPort()))
                 .join();
     }
 
