@@ -7,11 +7,11 @@ import dev.baton.server.storage.LogCursor;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.StorageException;
-import dev.baton.server.storage.StorageOp;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeListener;
 import dev.baton.server.tree.TreeSnapshotter;
 import dev.baton.server.txn.TxnEntry;
+import dev.baton.server.zab.StorageOp;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.server.zab.log.ZxidRanges;
 import dev.baton.wire.io.WireReader;
@@ -401,7 +401,7 @@ class HistoryRewriterTest {
         FileStorage storage = open();
         assertThatThrownBy(() -> read(storage, 1, 5))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("does not go on behind 0x1 but at 0x4");
+                .hasMessageContaining("Transactions are missing: after 0x1 comes 0x4");
         assertThat(read(storage, 3, 5)).containsExactly(4L, 5L);
         assertThatThrownBy(() -> read(storage, 6, 20))
                 .isInstanceOf(StorageException.class)

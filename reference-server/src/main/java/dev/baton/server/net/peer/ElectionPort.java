@@ -1,7 +1,7 @@
 package dev.baton.server.net.peer;
 
 import dev.baton.server.net.FrameBuffer;
-import dev.baton.server.statemachine.ServerInput;
+import dev.baton.server.statemachine.PeerListener;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.election.Notification;
@@ -528,7 +528,7 @@ final class ElectionPort extends PeerPort {
             replacedCount++;
             network.schedule(REPLACED_WINDOW_MILLIS, () -> replacedCount--);
             if (replacedCount == REPLACED_MAX) {
-                network.report(new ServerInput.PeerDuplicated(serverId, String.valueOf(newcomer)));
+                network.report(listener -> listener.duplicated(serverId, String.valueOf(newcomer)));
             }
             old.close();
         }

@@ -8,9 +8,9 @@ import dev.baton.server.net.NameLookup;
 import dev.baton.server.net.ProofWorkers;
 import dev.baton.server.net.RefusalLogLimiter;
 import dev.baton.server.net.ServerEventLoop;
-import dev.baton.server.statemachine.EnsembleConfigChange;
-import dev.baton.server.statemachine.PeerCommand;
-import dev.baton.server.statemachine.ServerInput;
+import dev.baton.server.zab.EnsembleConfigChange;
+import dev.baton.server.zab.PeerCommand;
+import dev.baton.server.statemachine.PeerListener;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.Storage;
 import dev.baton.server.zab.PeerMessage;
@@ -75,7 +75,7 @@ public final class PeerNetwork implements PeerConnections {
     private final ExecutorService workers;
     private final ExecutorService configThread;
     private final NameLookup names;
-    private final Consumer<ServerInput> stateMachine;
+    private final Consumer<Consumer<PeerListener>> stateMachine;
     private final Consumer<EnsembleConfigChange> configWriter;
     private final ElectionPort election;
     private final QuorumPort quorum;
@@ -102,7 +102,7 @@ public final class PeerNetwork implements PeerConnections {
             PeerSettings settings,
             Storage storage,
             LongSupplier snapshotBytesPending,
-            Consumer<ServerInput> stateMachine,
+            Consumer<Consumer<PeerListener>> stateMachine,
             Consumer<EnsembleConfigChange> configWriter) {
         this(
                 eventLoop,
@@ -120,7 +120,7 @@ public final class PeerNetwork implements PeerConnections {
             PeerSettings settings,
             Storage storage,
             LongSupplier snapshotBytesPending,
-            Consumer<ServerInput> stateMachine,
+            Consumer<Consumer<PeerListener>> stateMachine,
             Consumer<EnsembleConfigChange> configWriter,
             Blocking blocking) {
         this.eventLoop = eventLoop;
@@ -263,7 +263,7 @@ public final class PeerNetwork implements PeerConnections {
     }
 
     /** Passes an event to the state machine. It can execute commands before this method returns. */
-    void report(ServerInput event) {
+    void report(Consumer<PeerListener> event) {
         if (!closed) {
             stateMachine.accept(event);
         }

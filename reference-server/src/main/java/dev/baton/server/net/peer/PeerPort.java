@@ -4,7 +4,7 @@ import dev.baton.server.net.DescriptorBudget;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.FrameBuffer;
 import dev.baton.server.net.ListeningSocket;
-import dev.baton.server.statemachine.ServerInput;
+import dev.baton.server.statemachine.PeerListener;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerMessage;
 import io.netty.bootstrap.Bootstrap;
@@ -101,19 +101,19 @@ abstract class PeerPort {
     // Events for the state machine
 
     final void reportUp(long peer) {
-        network.report(new ServerInput.PeerUp(peer, type));
+        network.report(listener -> listener.peerUp(peer, type));
     }
 
     final void reportDown(long peer) {
-        network.report(new ServerInput.PeerDown(peer, type));
+        network.report(listener -> listener.peerDown(peer, type));
     }
 
     final void reportUnreachable(long peer, String reason) {
-        network.report(new ServerInput.PeerUnreachable(peer, reason));
+        network.report(listener -> listener.unreachable(peer, reason));
     }
 
     final void reportMessage(long peer, PeerMessage message) {
-        network.report(new ServerInput.FromPeer(peer, message));
+        network.report(listener -> listener.received(peer, message));
     }
 
     // Connections

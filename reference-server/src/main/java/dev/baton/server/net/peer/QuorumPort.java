@@ -3,15 +3,15 @@ package dev.baton.server.net.peer;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.net.FrameBuffer;
-import dev.baton.server.statemachine.PeerCommand;
-import dev.baton.server.statemachine.ServerInput;
+import dev.baton.server.zab.PeerCommand;
+import dev.baton.server.statemachine.PeerListener;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.Storage;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.wire.QuorumCodec;
 import dev.baton.server.zab.wire.QuorumFrames;
-import dev.baton.server.zab.wire.SnapshotStream;
+import dev.baton.server.tree.SnapshotParser;
 import dev.baton.wire.io.MalformedRecordException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -41,7 +41,6 @@ import org.slf4j.LoggerFactory;
 final class QuorumPort extends PeerPort {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumPort.class);
     private static final int FIRST_PACKET_BYTES_MAX = 4096;
-    private static final int SNAPSHOT_STRING_BYTES_MAX = 128 << 20;
     private static final long SNAPSHOT_BYTES_PENDING_MAX = 16L << 20;
     private static final long SNAPSHOT_RETRY_MILLIS = 5;
 
@@ -194,7 +193,7 @@ final class QuorumPort extends PeerPort {
             case STREAM_LOG -> streamLog(connection, (PeerCommand.StreamLog) command);
             case SNAPSHOT_BEGIN -> send(connection, new PeerMessage.Snap(((PeerCommand.SnapshotBegin) command).zxid()));
             case SNAPSHOT_BYTES -> connection.sendRaw(((PeerCommand.SnapshotBytes) command).bytes());
-            case SNAPSHOT_END -> connection.sendRaw(SnapshotStream.signature());
+            case SNAPSHOT_END -> connection.sendRaw(QuorumFrames.signature());
             case CONNECT, DISCONNECT -> throw new IllegalStateException(command.kind() + " sends nothing");
         }
     }
@@ -221,7 +220,7 @@ final class QuorumPort extends PeerPort {
         LogStreamer streamer =
                 new LogStreamer(storage, workers, connection, command.afterZxid(), command.upToZxid(), (zxid, ok) -> {
                     streamers.remove(connection);
-                    network.report(new ServerInput.LogStreamed(connection.peer(), zxid, ok));
+                    network.report(listener -> listener.logStreamed(connection.peer(), zxid, ok));
                 });
         streamers.put(connection, streamer);
         streamer.next();
@@ -235,7 +234,7 @@ final class QuorumPort extends PeerPort {
             streamer.next();
         }
         if (isKnown(connection) && (full ? congested.add(connection) : congested.remove(connection))) {
-            laterIfKnown(connection, () -> network.report(new ServerInput.PeerCongestion(connection.peer(), full)));
+            laterIfKnown(connection, () -> network.report(listener -> listener.congested(connection.peer(), full)));
         }
         connection.refuseIfStalledFor(network.settings().leaderConnectMillis());
     }
@@ -303,7 +302,7 @@ final class QuorumPort extends PeerPort {
     private final class IncomingSnapshot {
         final PeerConnection connection;
         final SnapshotReceiver receiver;
-        private final SnapshotStream stream = new SnapshotStream(SNAPSHOT_STRING_BYTES_MAX);
+        private final SnapshotParser parser = new SnapshotParser(SnapshotParser.Visitor.NONE, SnapshotParser.LENGTH_MAX);
         private boolean complete;
 
         IncomingSnapshot(PeerConnection connection, SnapshotReceiver receiver) {
@@ -317,12 +316,20 @@ final class QuorumPort extends PeerPort {
 
         /** Passes the received part to the storage. Returns whether packets can follow in the received bytes. */
         boolean read(FrameBuffer frames) {
-            frames.skip(stream.take(frames.array(), frames.position(), frames.readable(), receiver::write));
-            complete = stream.isEnded();
-            network.report(new ServerInput.SnapshotProgress(connection.peer(), complete));
+            int body = parser.parse(frames.array(), frames.position(), frames.readable());
+            if (body > 0) {
+                receiver.write(frames.array(), frames.position(), body);
+                frames.skip(body);
+            }
+            int signature = parser.isEnded()
+                    ? QuorumFrames.signatureBytes(frames.array(), frames.position(), frames.position() + frames.readable())
+                    : QuorumFrames.INCOMPLETE;
+            complete = signature != QuorumFrames.INCOMPLETE;
+            network.report(listener -> listener.snapshotProgress(connection.peer(), complete));
             if (!complete) {
                 waitForDisk();
             } else if (snapshot == this) {
+                frames.skip(signature);
                 receiver.finish();
             }
             return complete;
@@ -346,7 +353,7 @@ final class QuorumPort extends PeerPort {
         PeerConnection connection = snapshot.connection;
         snapshot = null;
         if (ok) {
-            network.report(new ServerInput.SnapshotReceived(connection.peer(), receiver.zxid()));
+            network.report(listener -> listener.snapshotReceived(connection.peer(), receiver.zxid()));
         } else {
             connection.refuse(PeerRefusalReason.BAD_SNAPSHOT, "0x" + Long.toHexString(receiver.zxid()));
         }
