@@ -96,7 +96,7 @@ class ArchitectureTest {
                 .containsExactly("FileStorage", "HistoryRewriter", "Recovery", "StoredHistory");
         assertThat(usersOf("dev.baton.server.file.LogTail")).containsExactly("LogFiles");
         assertThat(usersOf("dev.baton.server.tree.SnapshotParser"))
-                .containsExactly("QuorumConnection", "SnapshotReader");
+                .containsExactly("QuorumPort", "SnapshotReader");
     }
 
     /** Returns the top-level classes of the server that call a class, in alphabetical order. */
