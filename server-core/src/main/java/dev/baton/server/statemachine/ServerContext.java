@@ -1,7 +1,7 @@
 package dev.baton.server.statemachine;
 
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.prepare.EnsembleView;
-import dev.baton.server.quorum.Membership;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.session.ClosedSessions;
 import dev.baton.server.session.SessionTracker;
@@ -57,8 +57,10 @@ final class ServerContext implements EnsembleView {
             zabConfig = ZabConfig.standalone(config.serverId());
             zab = new ZabMachine(zabConfig, new PersistentZabState(0, 0, ZxidRanges.startingAt(state.lastZxid())), out);
         } else {
-            zabConfig = MembershipSettings.of(
-                    ensemble.withNewEnsembleId(config.seed()), config.features().reconfig(), state);
+            ZabConfig member = ensemble.withNewEnsembleId(config.seed());
+            zabConfig = config.features().reconfig()
+                    ? member.changedByTransactions(ConfigZnode.lastLogged(state))
+                    : member.changedByFiles();
             zab = new ZabMachine(zabConfig, state.zab(), out);
         }
     }
@@ -93,8 +95,8 @@ final class ServerContext implements EnsembleView {
     }
 
     @Override
-    public Membership configuration() {
-        return zab.membership();
+    public EnsembleConfig ensembleConfig() {
+        return zab.ensembleConfig();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.baton.server.net.peer;
 
+import java.util.SortedMap;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.server.driver.PeerConnections;
 import dev.baton.server.net.Endpoint;
@@ -199,15 +200,18 @@ public final class PeerNetwork implements PeerConnections {
     @Override
     public void configure(EnsembleConfigChange change) {
         listsAreFiles = change.byFiles();
+        // If the two configurations have different addresses for a member, the active one counts.
+        SortedMap<Long, PeerSettings.Address> both = PeerSettings.addresses(change.pending());
+        both.putAll(PeerSettings.addresses(change.active()));
         if (listsAreFiles) {
             // The own file has the addresses of its members. While the files differ, further members can vote too.
-            settings = startSettings.withFurtherMembers(PeerAddresses.addresses(change));
+            settings = startSettings.withFurtherMembers(both);
             election.addMembers();
             return;
         }
         PeerSettings before = settings;
-        settings = startSettings.withMembers(PeerAddresses.addresses(change));
-        election.configure(before, PeerAddresses.proposedAddresses(change));
+        settings = startSettings.withMembers(both);
+        election.configure(before, PeerSettings.addresses(change.pending()));
         configThread.execute(() -> configWriter.accept(change));
     }
 

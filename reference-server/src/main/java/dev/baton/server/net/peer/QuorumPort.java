@@ -1,5 +1,6 @@
 package dev.baton.server.net.peer;
 
+import dev.baton.server.zab.election.Notification;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.net.FrameBuffer;
@@ -118,18 +119,8 @@ final class QuorumPort extends PeerPort {
     }
 
     private static PeerSettings.@Nullable Address addressIn(String list, long peer) {
-        if (list.isEmpty()) {
-            return null;
-        }
-        try {
-            EnsembleMember own = EnsembleConfig.parse(list).members().get(peer);
-            if (own == null || own.host().equals("0.0.0.0") || own.host().equals("::")) {
-                return null;
-            }
-            return new PeerSettings.Address(own.host(), own.quorumPort(), own.electionPort(), own.voter());
-        } catch (IllegalArgumentException e) {
-            return null;
-        }
+        PeerSettings.Address own = PeerSettings.addresses(Notification.parseConfig(list)).get(peer);
+        return own == null || own.host().equals("0.0.0.0") || own.host().equals("::") ? null : own;
     }
 
     @Override
