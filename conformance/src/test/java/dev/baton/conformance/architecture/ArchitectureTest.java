@@ -96,8 +96,7 @@ class ArchitectureTest {
         assertThat(usersOf("dev.baton.server.file.LogFiles"))
                 .containsExactly("FileStorage", "HistoryRewriter", "Recovery", "StoredHistory");
         assertThat(usersOf("dev.baton.server.file.LogTail")).containsExactly("LogFiles");
-        assertThat(usersOf("dev.baton.server.tree.SnapshotParser"))
-                .containsExactly("QuorumPort", "SnapshotReader");
+        assertThat(usersOf("dev.baton.server.tree.SnapshotParser")).containsExactly("QuorumPort", "SnapshotReader");
     }
 
     /** All other code passes the value on. */

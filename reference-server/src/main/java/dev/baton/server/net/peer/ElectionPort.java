@@ -1,7 +1,6 @@
 package dev.baton.server.net.peer;
 
 import dev.baton.server.net.FrameBuffer;
-import dev.baton.server.statemachine.PeerListener;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.election.Notification;

@@ -1,6 +1,5 @@
 package dev.baton.server.net.peer;
 
-import java.util.SortedMap;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.server.driver.PeerConnections;
 import dev.baton.server.net.Endpoint;
@@ -9,16 +8,17 @@ import dev.baton.server.net.NameLookup;
 import dev.baton.server.net.ProofWorkers;
 import dev.baton.server.net.RefusalLogLimiter;
 import dev.baton.server.net.ServerEventLoop;
-import dev.baton.server.zab.EnsembleConfigChange;
-import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.statemachine.PeerListener;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.Storage;
+import dev.baton.server.zab.EnsembleConfigChange;
+import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.election.Notification;
 import java.net.InetAddress;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;

@@ -4,7 +4,6 @@ import dev.baton.server.net.DescriptorBudget;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.FrameBuffer;
 import dev.baton.server.net.ListeningSocket;
-import dev.baton.server.statemachine.PeerListener;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerMessage;
 import io.netty.bootstrap.Bootstrap;

@@ -1,18 +1,15 @@
 package dev.baton.server.net.peer;
 
-import dev.baton.server.zab.election.Notification;
-import dev.baton.server.ensemble.EnsembleConfig;
-import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.net.FrameBuffer;
-import dev.baton.server.zab.PeerCommand;
-import dev.baton.server.statemachine.PeerListener;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.Storage;
+import dev.baton.server.tree.SnapshotParser;
+import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.wire.QuorumCodec;
 import dev.baton.server.zab.wire.QuorumFrames;
-import dev.baton.server.tree.SnapshotParser;
 import dev.baton.wire.io.MalformedRecordException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -119,7 +116,8 @@ final class QuorumPort extends PeerPort {
     }
 
     private static PeerSettings.@Nullable Address addressIn(String list, long peer) {
-        PeerSettings.Address own = PeerSettings.addresses(Notification.parseConfig(list)).get(peer);
+        PeerSettings.Address own =
+                PeerSettings.addresses(Notification.parseConfig(list)).get(peer);
         return own == null || own.host().equals("0.0.0.0") || own.host().equals("::") ? null : own;
     }
 
@@ -293,7 +291,8 @@ final class QuorumPort extends PeerPort {
     private final class IncomingSnapshot {
         final PeerConnection connection;
         final SnapshotReceiver receiver;
-        private final SnapshotParser parser = new SnapshotParser(SnapshotParser.Visitor.NONE, SnapshotParser.LENGTH_MAX);
+        private final SnapshotParser parser =
+                new SnapshotParser(SnapshotParser.Visitor.NONE, SnapshotParser.LENGTH_MAX);
         private boolean complete;
 
         IncomingSnapshot(PeerConnection connection, SnapshotReceiver receiver) {
@@ -313,7 +312,8 @@ final class QuorumPort extends PeerPort {
                 frames.skip(body);
             }
             int signature = parser.isEnded()
-                    ? QuorumFrames.signatureBytes(frames.array(), frames.position(), frames.position() + frames.readable())
+                    ? QuorumFrames.signatureBytes(
+                            frames.array(), frames.position(), frames.position() + frames.readable())
                     : QuorumFrames.INCOMPLETE;
             complete = signature != QuorumFrames.INCOMPLETE;
             network.report(listener -> listener.snapshotProgress(connection.peer(), complete));

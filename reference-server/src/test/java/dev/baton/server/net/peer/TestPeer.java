@@ -26,13 +26,11 @@ final class TestPeer implements AutoCloseable {
     final PeerNetwork network;
 
     TestPeer(PeerSettings settings) throws IOException {
-        network =
-                new PeerNetwork(eventLoop, settings, storage, () -> 0, call -> told.add(event(call)), change -> {});
+        network = new PeerNetwork(eventLoop, settings, storage, () -> 0, call -> told.add(event(call)), change -> {});
         storage.onReceived(
                 (receiver, ok) -> eventLoop.executor().execute(() -> network.snapshotReceived(receiver, ok)));
         PeerSettings.Address own = settings.members().get(settings.self());
-        network
-                .bind(new Endpoint(own.host(), own.electionPort()), new Endpoint(own.host(), own.quorumPort()))
+        network.bind(new Endpoint(own.host(), own.electionPort()), new Endpoint(own.host(), own.quorumPort()))
                 .join();
     }
 
