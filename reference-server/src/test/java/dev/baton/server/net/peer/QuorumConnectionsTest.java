@@ -299,7 +299,7 @@ class QuorumConnectionsTest extends PeerSuite {
         Pair pair = pair();
         pair.learner.order(new PeerCommand.SnapshotBegin(3, 5));
 
-        pair.leader.awaitTold(listener -> listener.received(1, new PeerMessage.Snap(5)));
+        pair.leader.awaitTold(event(listener -> listener.received(1, new PeerMessage.Snap(5))));
         pair.leader.run(() -> {});
         assertThat(pair.leader.storage.transfers).isEmpty();
     }
