@@ -5,7 +5,7 @@ import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.client.ClientAcceptor;
-import dev.baton.server.net.peer.PeerTransport;
+import dev.baton.server.net.peer.PeerNetwork;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.server.zab.EnsembleConfigChange;
 import java.util.function.Consumer;
@@ -30,7 +30,7 @@ public final class AddressChangeHandler implements Consumer<EnsembleConfigChange
     private EnsembleMember own;
     private Endpoint forClients;
     private long version;
-    private @Nullable PeerTransport peers;
+    private @Nullable PeerNetwork peers;
 
     public AddressChangeHandler(
             ServerOptions options, ServerEventLoop eventLoop, ClientAcceptor clients, EnsembleConfig started) {
@@ -42,9 +42,9 @@ public final class AddressChangeHandler implements Consumer<EnsembleConfigChange
         this.version = started.version();
     }
 
-    /** Sets the transport whose ports can move. The caller does this before the first configuration arrives. */
-    public void attach(PeerTransport transport) {
-        peers = transport;
+    /** Sets the network whose ports can move. The caller does this before the first configuration arrives. */
+    public void attach(PeerNetwork network) {
+        peers = network;
     }
 
     @Override
@@ -69,19 +69,19 @@ public final class AddressChangeHandler implements Consumer<EnsembleConfigChange
     }
 
     private void move(EnsembleMember before, Endpoint clientsBefore) {
-        PeerTransport transport = peers;
-        if (transport == null) {
+        PeerNetwork network = peers;
+        if (network == null) {
             return;
         }
         if (!own.sameAddress(before)) {
             LOG.info("binding the ports of a new address from={} to={}", before, own);
             Endpoint election = OptionMapper.peerEndpoint(options, own, own.electionPort());
             Endpoint quorum = OptionMapper.peerEndpoint(options, own, own.quorumPort());
-            eventLoop.executor().execute(() -> transport.move(election, quorum));
+            eventLoop.executor().execute(() -> network.move(election, quorum));
         }
         Endpoint where = forClients;
         if (!where.equals(clientsBefore)) {
-            eventLoop.executor().execute(() -> clients.move(where, transport.names()));
+            eventLoop.executor().execute(() -> clients.move(where, network.names()));
         }
     }
 }
