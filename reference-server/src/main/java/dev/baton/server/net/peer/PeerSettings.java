@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of the transport between members.
+ * The settings of the connections between members.
  *
  * @param self number of this member
  * @param members addresses of all members by number, including this member

@@ -1,0 +1,299 @@
+package dev.baton.server.net.peer;
+
+import com.google.errorprone.annotations.CheckReturnValue;
+import dev.baton.server.driver.PeerConnections;
+import dev.baton.server.net.Endpoint;
+import dev.baton.server.net.FrameBuffer.SharedArray;
+import dev.baton.server.net.NameLookup;
+import dev.baton.server.net.ProofWorkers;
+import dev.baton.server.net.RefusalLogLimiter;
+import dev.baton.server.net.ServerEventLoop;
+import dev.baton.server.statemachine.PeerListener;
+import dev.baton.server.storage.SnapshotReceiver;
+import dev.baton.server.storage.Storage;
+import dev.baton.server.zab.EnsembleConfigChange;
+import dev.baton.server.zab.PeerCommand;
+import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.election.Notification;
+import java.net.InetAddress;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects a member with the other members through its two ports, and has what both of them need. The thread that
+ * starts the server calls {@link #bind}. All other methods belong to the event loop.
+ *
+ * <p>Blocking work has separate threads, which exist only while there is work. Each lookup of a name and each read of
+ * the log for a learner has one. So a slow operation for one member delays no other member.
+ */
+public final class PeerNetwork implements PeerConnections {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
+    private static final long IDLE_SECONDS_MAX = 10;
+
+    /**
+     * The executors and the resolver for work that can block the event loop. The simulator replaces them.
+     *
+     * @param workers looks up names and reads the log for learners, each on a separate thread. Each name has at most one
+     *     lookup at a time, and each learner one read. This bounds the threads
+     * @param configThread writes the configurations in their order
+     * @param resolver looks up host names
+     */
+    public record Blocking(ExecutorService workers, ExecutorService configThread, NameLookup.Resolver resolver) {
+        private static Blocking threads(ServerEventLoop eventLoop) {
+            return new Blocking(
+                    PeerNetwork.threads(
+                            0, Integer.MAX_VALUE, new SynchronousQueue<>(), eventLoop.workerThreads("baton-peer-io")),
+                    PeerNetwork.threads(1, 1, new LinkedBlockingQueue<>(), eventLoop.workerThreads("baton-config")),
+                    InetAddress::getByName);
+        }
+    }
+
+    final ServerEventLoop eventLoop;
+    final SharedArray sharedArray = new SharedArray();
+    final @Nullable PeerTls tls;
+
+    /** Logs in at other members. While Kerberos gives this member no ticket, {@link #loginChecks} still works. */
+    final ProofWorkers logins;
+
+    /** Checks the logins of other members. */
+    final ProofWorkers loginChecks;
+
+    private final ExecutorService workers;
+    private final ExecutorService configThread;
+    private final NameLookup names;
+    private final Consumer<Consumer<PeerListener>> stateMachine;
+    private final Consumer<EnsembleConfigChange> configWriter;
+    private final ElectionPort election;
+    private final QuorumPort quorum;
+    private final RefusalLogLimiter refusalLog = new RefusalLogLimiter();
+    private final Map<PeerRefusalReason, Long> refusalCounts = new EnumMap<>(PeerRefusalReason.class);
+
+    /** The settings with the members in the file of this server. */
+    private final PeerSettings startSettings;
+
+    private PeerSettings settings;
+    private boolean closed;
+
+    /** Whether the members use the addresses in their own files instead of an agreed configuration. */
+    private boolean listsAreFiles;
+
+    /**
+     * @param storage source of the log for learners, and target of received snapshots
+     * @param snapshotBytesPending returns how many bytes of a received snapshot wait for the disk
+     * @param stateMachine receives the events, on the event loop
+     * @param configWriter receives new configurations, on a separate thread
+     */
+    public PeerNetwork(
+            ServerEventLoop eventLoop,
+            PeerSettings settings,
+            Storage storage,
+            LongSupplier snapshotBytesPending,
+            Consumer<Consumer<PeerListener>> stateMachine,
+            Consumer<EnsembleConfigChange> configWriter) {
+        this(
+                eventLoop,
+                settings,
+                storage,
+                snapshotBytesPending,
+                stateMachine,
+                configWriter,
+                Blocking.threads(eventLoop));
+    }
+
+    /** Creates the network with other executors for blocking work. */
+    public PeerNetwork(
+            ServerEventLoop eventLoop,
+            PeerSettings settings,
+            Storage storage,
+            LongSupplier snapshotBytesPending,
+            Consumer<Consumer<PeerListener>> stateMachine,
+            Consumer<EnsembleConfigChange> configWriter,
+            Blocking blocking) {
+        this.eventLoop = eventLoop;
+        this.startSettings = settings;
+        this.settings = settings;
+        this.stateMachine = stateMachine;
+        this.configWriter = configWriter;
+        workers = blocking.workers();
+        configThread = blocking.configThread();
+        names = new NameLookup(eventLoop, workers, blocking.resolver());
+        PeerSecurity.Tls tlsSettings = settings.security().tls();
+        tls = tlsSettings == null ? null : new PeerTls(this, tlsSettings, settings.handshakeMillis());
+        logins = new ProofWorkers(eventLoop.workerThreads("baton-peer-login"));
+        loginChecks = new ProofWorkers(eventLoop.workerThreads("baton-peer-auth"));
+        election = new ElectionPort(this);
+        quorum = new QuorumPort(this, storage, snapshotBytesPending, workers);
+    }
+
+    /** Returns threads that end when they have no work for some time. */
+    private static ThreadPoolExecutor threads(
+            int min, int max, BlockingQueue<Runnable> queue, ThreadFactory threadFactory) {
+        ThreadPoolExecutor threads =
+                new ThreadPoolExecutor(min, max, IDLE_SECONDS_MAX, TimeUnit.SECONDS, queue, threadFactory);
+        threads.allowCoreThreadTimeOut(true);
+        threads.setRejectedExecutionHandler((work, executor) -> {
+            // This member has ended, so no caller waits for the result.
+        });
+        return threads;
+    }
+
+    /**
+     * Binds both ports, or neither of them.
+     *
+     * @return completes when both ports listen; fails with an {@link java.io.IOException} if the member cannot bind one
+     *     of them
+     */
+    @CheckReturnValue
+    public CompletableFuture<Void> bind(Endpoint forElections, Endpoint forLearners) {
+        return CompletableFuture.allOf(election.socket.bind(forElections), quorum.socket.bind(forLearners))
+                .exceptionallyCompose(cause -> CompletableFuture.allOf(election.socket.unbind(), quorum.socket.unbind())
+                        .thenCompose(done -> CompletableFuture.failedFuture(cause)));
+    }
+
+    /**
+     * Begins to connect to the other members, and to accept their connections. The state machine receives no event
+     * before. Otherwise it could take its first step before this network can receive the list of members from it.
+     */
+    public void start() {
+        accept();
+        election.start();
+    }
+
+    /** Begins to accept connections of other members. */
+    void accept() {
+        election.socket.accept();
+        quorum.socket.accept();
+    }
+
+    @Override
+    public void execute(PeerCommand command) {
+        switch (command.kind()) {
+            case SEND -> {
+                PeerCommand.Send send = (PeerCommand.Send) command;
+                if (send.message() instanceof PeerMessage.Election vote) {
+                    election.send(send.peer(), vote.notification());
+                } else {
+                    quorum.execute(command);
+                }
+            }
+            case CONNECT -> quorum.connect(command.peer());
+            case DISCONNECT -> quorum.disconnect(command.peer());
+            case STREAM_LOG, SNAPSHOT_BEGIN, SNAPSHOT_BYTES, SNAPSHOT_END -> quorum.execute(command);
+        }
+    }
+
+    @Override
+    public void configure(EnsembleConfigChange change) {
+        listsAreFiles = change.byFiles();
+        // If the two configurations have different addresses for a member, the active one counts.
+        SortedMap<Long, PeerSettings.Address> both = PeerSettings.addresses(change.pending());
+        both.putAll(PeerSettings.addresses(change.active()));
+        if (listsAreFiles) {
+            // The own file has the addresses of its members. While the files differ, further members can vote too.
+            settings = startSettings.withFurtherMembers(both);
+            election.addMembers();
+            return;
+        }
+        PeerSettings before = settings;
+        settings = startSettings.withMembers(both);
+        election.configure(before, PeerSettings.addresses(change.pending()));
+        configThread.execute(() -> configWriter.accept(change));
+    }
+
+    /** Moves this member to other addresses. Existing connections stay until one side closes them. */
+    public void move(Endpoint forElections, Endpoint forLearners) {
+        election.socket.move(forElections, names);
+        quorum.socket.move(forLearners, names);
+    }
+
+    /** Returns the lookup of host names. */
+    public NameLookup names() {
+        return names;
+    }
+
+    @Override
+    public void flush() {
+        quorum.flush();
+    }
+
+    @Override
+    public void snapshotReceived(SnapshotReceiver receiver, boolean ok) {
+        quorum.snapshotReceived(receiver, ok);
+    }
+
+    /** Returns how many connections ended for this reason since the start. */
+    public long refusedCount(PeerRefusalReason reason) {
+        return refusalCounts.getOrDefault(reason, 0L);
+    }
+
+    /** Closes both ports and all connections. The state machine receives no events for that. */
+    public void close() {
+        closed = true;
+        election.close();
+        quorum.close();
+        if (tls != null) {
+            tls.close();
+        }
+        logins.close();
+        loginChecks.close();
+        workers.shutdown();
+        configThread.shutdown();
+    }
+
+    // For the ports and their connections
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Returns the settings with the current members. */
+    PeerSettings settings() {
+        return settings;
+    }
+
+    /** Passes an event to the state machine. It can execute commands before this method returns. */
+    void report(Consumer<PeerListener> event) {
+        if (!closed) {
+            stateMachine.accept(event);
+        }
+    }
+
+    /** Shows the quorum port a received vote, which can contain another address of a member in this server's file. */
+    void heard(long peer, Notification vote) {
+        if (listsAreFiles && startSettings.isPeer(peer)) {
+            quorum.hear(peer, vote.config());
+        }
+    }
+
+    /**
+     * Counts a connection that this member ends, and logs it.
+     *
+     * @param who the number of the peer, or its address
+     */
+    void refused(PeerRefusalReason reason, Object who, String detail) {
+        long total = refusalCounts.merge(reason, 1L, Long::sum);
+        if (refusalLog.tryPass(reason, who, System.nanoTime())) {
+            LOG.warn("connection of a member ended reason={} peer={} detail={} total={}", reason, who, detail, total);
+        }
+    }
+
+    /** Runs a task on the event loop after a time. */
+    Future<?> schedule(long millis, Runnable task) {
+        return eventLoop.executor().schedule(task, millis, TimeUnit.MILLISECONDS);
+    }
+}

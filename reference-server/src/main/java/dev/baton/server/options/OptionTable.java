@@ -1,0 +1,405 @@
+package dev.baton.server.options;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options of the server. Those for clients' TLS and authentication are in {@link SecurityOptions}, those for
+ * members in {@link PeerOptions}, and those for HTTP and metrics in {@link AdminOptions}. The names, units and defaults are those of {@code zoo.cfg} in Apache ZooKeeper. {@link ServerOption#description()} explains each
+ * option and names other defaults. The documentation and {@code --print-config} use this table.
+ */
+public final class OptionTable {
+    private static final List<ServerOption<?>> ROWS = new ArrayList<>();
+    private static final int KIB_PER_GIB = 1 << 20;
+    private static final int MILLIS_PER_DAY = 86_400_000;
+
+    // Addresses and directories
+
+    public static final ServerOption<Path> DATA_DIR = row(
+            "dataDir",
+            OptionType.paths(),
+            Path.of("data"),
+            "Directory for snapshots, and for the transaction log unless dataLogDir is set. The server"
+                    + " creates a missing directory.");
+    public static final ServerOption<String> DATA_LOG_DIR = row(
+            "dataLogDir",
+            OptionType.texts("the path of a directory, or empty for the same as dataDir"),
+            "",
+            "Directory for the transaction log. A separate disk gives the most constant write latency.");
+    public static final ServerOption<Integer> CLIENT_PORT = row(
+            "clientPort",
+            OptionType.exactInts(0, 65_535, ""),
+            2181,
+            "TCP port for clients. With 0 the server takes a free port.");
+    public static final ServerOption<String> CLIENT_PORT_ADDRESS = row(
+            "clientPortAddress",
+            OptionType.texts("a host name or address, or empty for all addresses"),
+            "",
+            "Address on which the server accepts clients.");
+    public static final ServerOption<Integer> LISTEN_BACKLOG = row(
+            "clientPortListenBacklog",
+            OptionType.ints(-1, 65_535, "connections"),
+            -1,
+            "Number of connections that the operating system queues before the server accepts them. With -1"
+                    + " the operating system decides.");
+
+    // Time
+
+    public static final ServerOption<Integer> TICK_TIME = row(
+            "tickTime",
+            OptionType.exactInts(1, MILLIS_PER_DAY, "milliseconds"),
+            3000,
+            "Length of a tick, the unit of the other time limits. The server expires sessions at multiples"
+                    + " of it.");
+    public static final ServerOption<Integer> MIN_SESSION_TIMEOUT = row(
+            "minSessionTimeout",
+            sessionTimeouts(1),
+            -1,
+            "Shortest session timeout that the server grants. -1 means 2 ticks.");
+    public static final ServerOption<Integer> MAX_SESSION_TIMEOUT = row(
+            "maxSessionTimeout",
+            sessionTimeouts(null),
+            -1,
+            "Longest session timeout that the server grants. -1 means 20 ticks.");
+    public static final ServerOption<Integer> INIT_LIMIT = row(
+            "initLimit",
+            OptionType.ints(1, 100_000, "ticks"),
+            10,
+            "Ensembles: time in which a member must find the leader and load its history.");
+    public static final ServerOption<Integer> SYNC_LIMIT = row(
+            "syncLimit",
+            OptionType.ints(1, 100_000, "ticks"),
+            5,
+            "Ensembles: longest silence between the leader and another member, and longest delay of an"
+                    + " acknowledgement.");
+
+    public static final ServerOption<Integer> SILENCE_LIMIT = row(
+            "silenceLimit",
+            OptionType.exactInts(0, 100_000, "ticks"),
+            0,
+            "Ensembles: longest silence between the leader and another member, if it must be shorter than"
+                    + " syncLimit. syncLimit then limits only the delay of acknowledgements. A value of 1 does not"
+                    + " tolerate a lost ping. 0 means syncLimit.");
+
+    // Ensembles
+
+    public static final ServerOption<Integer> ELECTION_ALG = row(
+            "electionAlg",
+            OptionType.exactInts(3, 3, ""),
+            3,
+            "Ensembles: algorithm of the leader election. Only 3 exists.");
+    public static final ServerOption<String> PEER_TYPE = row(
+            "peerType",
+            OptionType.oneOfIgnoringCase("participant", "observer"),
+            "participant",
+            "Ensembles: role of this member. If its server entry says something else, the entry applies and"
+                    + " the server logs a warning.");
+    public static final ServerOption<Boolean> STANDALONE_ENABLED = row(
+            "standaloneEnabled",
+            OptionType.flags(),
+            true,
+            "Whether a configuration with a single server entry starts a standalone server. Otherwise it"
+                    + " starts an ensemble with one member.");
+    public static final ServerOption<String> DYNAMIC_CONFIG_FILE = row(
+            "dynamicConfigFile",
+            OptionType.texts("the path of a file, or empty"),
+            "",
+            "Ensembles: file with the server, group and weight entries, if they are not in the main file.");
+    public static final ServerOption<Boolean> RECONFIG_ENABLED = row(
+            "reconfigEnabled",
+            OptionType.flags(),
+            false,
+            "Ensembles: whether the reconfig operation can change the members while they run. All members"
+                    + " need the same value.");
+    public static final ServerOption<String> ENSEMBLE_NAME = property(
+            "ensembleName",
+            "baton.ensembleName",
+            OptionType.texts("any text without line ends, the same on all members, or empty"),
+            "",
+            "Ensembles: gives a copy of the data directory of another ensemble a new identity. The server entries then count"
+                    + " instead of the members in the data. All members of the copy need the same name. A standalone server"
+                    + " needs it to start with the data of a member.");
+    public static final ServerOption<Boolean> FORCE_MEMBERS = property(
+            "forceMembers",
+            "baton.forceMembers",
+            OptionType.flags(),
+            false,
+            "Ensembles: whether the server entries of this member count at once, without a quorum of the former members."
+                    + " Use it only if members are permanently lost. Data that only they have is lost. Meanwhile,"
+                    + " reconfigEnabled has no effect.");
+    public static final ServerOption<Integer> CONNECT_TO_LEADER_LIMIT = row(
+            "connectToLearnerMasterLimit",
+            OptionType.ints(0, 100_000, "ticks"),
+            0,
+            "Ensembles: time in which a member must connect to the leader. 0 means initLimit.");
+    public static final ServerOption<Integer> CONNECT_TIMEOUT = row(
+            "cnxTimeout",
+            OptionType.ints(1, MILLIS_PER_DAY, "milliseconds"),
+            5000,
+            "Ensembles: timeout for a connection to the election port of another member.");
+    public static final ServerOption<Boolean> TCP_KEEP_ALIVE = row(
+            "tcpKeepAlive",
+            OptionType.propertyFlags(),
+            false,
+            "Ensembles: whether the operating system sends packets on idle election connections, so that firewalls do"
+                    + " not forget them. In any case, members replace a forgotten connection in the next election.");
+    public static final ServerOption<Integer> ELECTION_PORT_BIND_RETRY = row(
+            "electionPortBindRetry",
+            withDefaultBelow(0, OptionType.propertyInts(0, 100_000, "attempts")),
+            3,
+            "Ensembles: number of attempts to bind the ports for other members at the start, one per second."
+                    + " 0 means no limit.");
+    public static final ServerOption<Boolean> QUORUM_LISTEN_ON_ALL_IPS = row(
+            "quorumListenOnAllIPs",
+            OptionType.flags(),
+            false,
+            "Ensembles: whether the ports for other members accept connections on all addresses. Otherwise"
+                    + " they use the address of the server entry.");
+    public static final ServerOption<Boolean> LOCAL_SESSIONS = row(
+            "localSessionsEnabled",
+            OptionType.flags(),
+            false,
+            "Ensembles: whether only the client's own member knows a new session. This saves two"
+                    + " transactions for each session. All members need the same value.");
+    public static final ServerOption<Boolean> LOCAL_SESSIONS_UPGRADING = row(
+            "localSessionsUpgradingEnabled",
+            OptionType.flags(),
+            false,
+            "Ensembles: whether a local session becomes a global session when its client creates an"
+                    + " ephemeral znode. Otherwise the server rejects this request.");
+    public static final ServerOption<String> SESSION_SECRET = property(
+            "sessionSecret",
+            "baton.sessionSecret",
+            OptionType.secrets(16, " that is the same on all members"),
+            "",
+            "Ensembles of Baton servers only: secret from which the members derive session passwords. It"
+                    + " also makes elections faster: they end as soon as all reachable members agree. If it is empty,"
+                    + " the members use the formula of Apache ZooKeeper, which every client can calculate.");
+
+    // Limits
+
+    public static final ServerOption<Integer> MAX_CLIENT_CNXNS = row(
+            "maxClientCnxns",
+            OptionType.ints(0, 1_000_000, "connections"),
+            60,
+            "Largest number of connections from one address. 0 means no limit.");
+    public static final ServerOption<Integer> MAX_CNXNS = row(
+            "maxCnxns",
+            OptionType.propertyInts(0, 10_000_000, "connections"),
+            0,
+            "Largest number of connections in total. 0 means no limit.");
+    public static final ServerOption<Integer> FRAME_BYTES_MAX = property(
+            "jute.maxbuffer",
+            "jute.maxbuffer",
+            OptionType.propertyInts(1024, 64 << 20, "bytes"),
+            0xFFFFF,
+            "Size of the largest request. Clients have the same limit for replies and need the same value.");
+    public static final ServerOption<Integer> GLOBAL_OUTSTANDING_LIMIT = row(
+            "globalOutstandingLimit",
+            OptionType.propertyInts(1, 1_000_000, "requests"),
+            1000,
+            "Number of unanswered requests of one connection at which the server stops reading from it.");
+    public static final ServerOption<Integer> HANDSHAKE_TIMEOUT = property(
+            "handshakeTimeout",
+            "baton.handshakeTimeout",
+            OptionType.exactInts(100, MILLIS_PER_DAY, "milliseconds"),
+            10_000,
+            "Time in which a client must send its session request after it has connected. After that the"
+                    + " server closes the connection.");
+
+    // Data tree
+
+    public static final ServerOption<Boolean> EXTENDED_TYPES = row(
+            "extendedTypesEnabled",
+            OptionType.propertyFlags(),
+            true,
+            "Whether clients can create znodes with a time to live. Apache ZooKeeper has false as the" + " default.");
+    public static final ServerOption<Boolean> ENFORCE_QUOTA = row(
+            "enforceQuota",
+            OptionType.propertyFlags(),
+            false,
+            "Whether the server enforces quotas. It rejects writes above a hard quota and logs a warning"
+                    + " above a soft quota. With false it only counts.");
+    public static final ServerOption<Boolean> READ_ONLY_MODE = property(
+            "readonlymode.enabled",
+            "readonlymode.enabled",
+            OptionType.propertyFlags(),
+            false,
+            "Whether a member without a leader serves reads to clients that accept it. The data can be old.");
+    public static final ServerOption<Boolean> SKIP_ACL = row(
+            "skipACL", OptionType.yesOrNo(false), false, "Whether the server skips all access checks. This is unsafe.");
+    public static final ServerOption<Boolean> DIGEST_ENABLED = row(
+            "DigestAuthenticationProvider.enabled",
+            OptionType.propertyFlags(),
+            true,
+            "Whether clients and operators can authenticate with the scheme digest, also as the super user.");
+    public static final ServerOption<String> SUPER_DIGEST = row(
+            "DigestAuthenticationProvider.superDigest",
+            OptionType.passwords("user:base64-digest, or empty for no super user"),
+            "",
+            "Digest of the super user. A client that authenticates with it passes all access checks.");
+    public static final ServerOption<String> DIGEST_ALGORITHM = row(
+            "DigestAuthenticationProvider.digestAlg",
+            OptionType.digestAlgorithms(),
+            "SHA1",
+            "Hash algorithm of the digest scheme. All members need the same value.");
+    public static final ServerOption<Long> CONTAINER_CHECK_INTERVAL = property(
+            "znode.container.checkIntervalMs",
+            "znode.container.checkIntervalMs",
+            withDefaultBelow(1L, OptionType.propertyLongs(1, MILLIS_PER_DAY, "milliseconds")),
+            60_000L,
+            "Interval at which the server looks for empty container znodes and for expired znodes.");
+    public static final ServerOption<Integer> CONTAINER_MAX_PER_MINUTE = property(
+            "znode.container.maxPerMinute",
+            "znode.container.maxPerMinute",
+            withDefaultBelow(1, OptionType.propertyInts(1, 10_000_000, "znodes")),
+            10_000,
+            "Largest number of container znodes and expired znodes that the server deletes in one minute.");
+    public static final ServerOption<Long> CONTAINER_MAX_NEVER_USED = property(
+            "znode.container.maxNeverUsedIntervalMs",
+            "znode.container.maxNeverUsedIntervalMs",
+            OptionType.propertyLongs(0, Long.MAX_VALUE, "milliseconds"),
+            0L,
+            "Age at which the server deletes a container znode that never had a child. 0 means never.");
+
+    // Transaction log and snapshots
+
+    public static final ServerOption<Boolean> FORCE_SYNC = row(
+            "forceSync",
+            OptionType.yesOrNo(true),
+            true,
+            "Whether the server syncs each write to the disk before it replies. With no, a crash of the"
+                    + " machine loses acknowledged writes.");
+    public static final ServerOption<Long> SLOW_SYNC = property(
+            "fsync.warningthresholdms",
+            "fsync.warningthresholdms",
+            OptionType.propertyLongs(0, MILLIS_PER_DAY, "milliseconds"),
+            1_000L,
+            "The server logs a warning if the disk takes at least this time to sync the transaction log.");
+    public static final ServerOption<Integer> PRE_ALLOC_SIZE = row(
+            "preAllocSize",
+            OptionType.propertyInts(0, KIB_PER_GIB, "KiB"),
+            65_536,
+            "Largest number of KiB that the server fills with zeros ahead of the end of a log file. With 0"
+                    + " the file grows with each write.");
+    public static final ServerOption<Integer> SNAP_COUNT = row(
+            "snapCount",
+            OptionType.propertyInts(2, Integer.MAX_VALUE, "transactions"),
+            100_000,
+            "Largest number of transactions between two snapshots.");
+    public static final ServerOption<Long> SNAP_SIZE_LIMIT = row(
+            "snapSizeLimitInKb",
+            OptionType.propertyLongs(0, Long.MAX_VALUE / 1024, "KiB"),
+            4_194_304L,
+            "Largest size of the transaction log between two snapshots. 0 means no limit.");
+    public static final ServerOption<String> SNAPSHOT_COMPRESSION = row(
+            "snapshot.compression.method",
+            OptionType.oneOfIgnoringCase("", "gz")
+                    .withReplacement((parsed, standard) -> "snappy".equalsIgnoreCase(parsed) ? "gz" : standard),
+            "",
+            "Compression of new snapshots. The server reads gz and snappy snapshots with any value.");
+    public static final ServerOption<Boolean> SNAPSHOT_TRUST_EMPTY = row(
+            "snapshot.trust.empty",
+            OptionType.propertyFlags(),
+            false,
+            "Whether the server starts with transaction logs but without a snapshot. Only an upgrade from a"
+                    + " very old server needs this.");
+    public static final ServerOption<Boolean> DATA_DIR_AUTOCREATE = row(
+            "datadir.autocreate",
+            OptionType.propertyFlags(),
+            true,
+            "Whether the server creates missing data directories. With false it does not start without them, for"
+                    + " example if a disk is not mounted.");
+    public static final ServerOption<Boolean> DB_AUTOCREATE = row(
+            "db.autocreate",
+            OptionType.propertyFlags(),
+            true,
+            "Whether an empty directory counts as an empty database. With false it does so only if it contains a"
+                    + " file with the name initialize. Otherwise a member of an ensemble does not vote until it has the"
+                    + " data of the others, and a standalone server does not start.");
+    public static final ServerOption<Integer> PURGE_RETAIN_COUNT = row(
+            "autopurge.snapRetainCount",
+            OptionType.ints(3, Integer.MAX_VALUE, "snapshots"),
+            3,
+            "Number of snapshots that a purge keeps, together with the later transaction logs.");
+    public static final ServerOption<Integer> PURGE_INTERVAL = row(
+            "autopurge.purgeInterval",
+            OptionType.ints(0, 100_000, "hours"),
+            0,
+            "Interval between two purges of old snapshots and logs. The first is at the start. 0 means no purge.");
+
+    // Administration
+
+    public static final ServerOption<List<String>> FOUR_LETTER_WORDS = row(
+            "4lw.commands.whitelist",
+            OptionType.words("four-letter words separated by commas, or *"),
+            List.of("srvr"),
+            "Four-letter words that the server answers.");
+
+    public static final ServerOption<Boolean> AUDIT = row(
+            "audit.enable",
+            OptionType.propertyFlags(),
+            false,
+            "Whether the server writes an audit log, with the form of Apache ZooKeeper: writes and failed"
+                    + " authentications of clients, ends of sessions, commands of operators, start and stop. The logger"
+                    + " is dev.baton.server.audit.");
+    public static final ServerOption<String> AUDIT_FORMAT = row(
+            "audit.format",
+            OptionType.oneOfIgnoringCase("text", "json"),
+            "text",
+            "Form of the audit log: text as in Apache ZooKeeper, or one JSON object for each line.");
+    public static final ServerOption<String> AUDIT_FILE = row(
+            "audit.file",
+            OptionType.texts("the path of a file, or empty"),
+            "",
+            "File for the audit log. The server renames it at 10 MiB and keeps 10 earlier files. If it is empty, the"
+                    + " lines are in the log of the server. An embedded server ignores this option.");
+
+    private OptionTable() {}
+
+    /**
+     * Accepts -1 for the default, and positive numbers.
+     *
+     * @param replacement what zero and smaller numbers become, or null if they stop the start
+     */
+    private static OptionType<Integer> sessionTimeouts(@Nullable Integer replacement) {
+        return new OptionType<>(
+                Integer::valueOf,
+                String::valueOf,
+                v -> v == -1 || v >= 1 && v <= MILLIS_PER_DAY,
+                "a whole number of milliseconds from 1 to " + MILLIS_PER_DAY + ", or -1",
+                (parsed, standard) ->
+                        parsed == null ? null : parsed > 0 ? Integer.valueOf(MILLIS_PER_DAY) : replacement);
+    }
+
+    /** Replaces values below the range by the default instead of the nearest value, which would have another meaning. */
+    private static <T extends Comparable<T>> OptionType<T> withDefaultBelow(T min, OptionType<T> type) {
+        return type.withReplacement((parsed, standard) -> parsed == null || parsed.compareTo(min) < 0
+                ? standard
+                : type.replacement().choose(parsed, standard));
+    }
+
+    /** Returns all options in the order of the documentation, including those of {@link AdminOptions},
+     * {@link SecurityOptions}, {@link AuthOptions} and {@link PeerOptions}. */
+    public static List<ServerOption<?>> rows() {
+        List<ServerOption<?>> all = new ArrayList<>(ROWS);
+        all.addAll(AdminOptions.rows());
+        all.addAll(SecurityOptions.rows());
+        all.addAll(AuthOptions.rows());
+        all.addAll(PeerOptions.rows());
+        return List.copyOf(all);
+    }
+
+    private static <T> ServerOption<T> row(String key, OptionType<T> type, T defaultValue, String text) {
+        return property(key, "zookeeper." + key, type, defaultValue, text);
+    }
+
+    private static <T> ServerOption<T> property(
+            String key, String property, OptionType<T> type, T defaultValue, String text) {
+        ServerOption<T> option = new ServerOption<>(key, property, type, defaultValue, text);
+        ROWS.add(option);
+        return option;
+    }
+}

@@ -1,0 +1,244 @@
+package dev.baton.server.options;
+
+import dev.baton.server.net.tls.StoreFile;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options for TLS and for the authentication of clients, with the names of Apache ZooKeeper.
+ * {@link OptionTable#rows()} includes them.
+ */
+public final class SecurityOptions {
+    private static final List<ServerOption<?>> ROWS = new ArrayList<>();
+    private static final int MILLIS_PER_DAY = 86_400_000;
+    static final String FILE_OR_EMPTY = "the path of a file, or empty";
+    static final String PASSWORD = "any text";
+
+    private static final String PROVIDERS = "org.apache.zookeeper.server.auth.";
+
+    /** The authentication provider that enables SASL. */
+    public static final String SASL_PROVIDER = PROVIDERS + "SASLAuthenticationProvider";
+
+    static final String NEWEST_TLS = "TLSv1.3";
+    private static final String OLDEST_TLS = "TLSv1.2";
+
+    /** The value of {@link #IDENTITY_SOURCE} for the subject. */
+    public static final String SUBJECT = "subject";
+
+    /** The value of {@link #SECURE_CLIENT_PORT} without a port. */
+    public static final int NO_PORT = -1;
+
+    // TLS for clients
+
+    public static final ServerOption<Integer> SECURE_CLIENT_PORT = row(
+            "secureClientPort",
+            OptionType.exactInts(NO_PORT, 65_535, ""),
+            NO_PORT,
+            "TCP port for clients with TLS. With 0 the server takes a free port, with -1 it has none. If"
+                    + " clientPort is not set, the server has no port without TLS.");
+    public static final ServerOption<String> SECURE_CLIENT_PORT_ADDRESS = row(
+            "secureClientPortAddress",
+            OptionType.texts("a host name or address, or empty for all addresses"),
+            "",
+            "Address on which the server accepts clients with TLS.");
+    public static final ServerOption<Boolean> PORT_UNIFICATION = row(
+            "client.portUnification",
+            OptionType.propertyFlags(),
+            false,
+            "Whether clientPort accepts both clients with TLS and clients without it. Use this only while"
+                    + " you change clients to TLS.");
+    public static final ServerOption<String> KEY_STORE = row(
+            "ssl.keyStore.location",
+            OptionType.texts(FILE_OR_EMPTY),
+            "",
+            "Private key of the server with its certificates. After a change the server uses the new file"
+                    + " for the next connection.");
+    public static final ServerOption<String> KEY_STORE_TYPE = storeType("ssl.keyStore.type", "ssl.keyStore.location");
+    public static final ServerOption<String> KEY_STORE_PASSWORD = row(
+            "ssl.keyStore.password", OptionType.passwords(PASSWORD), "", "Password of the key store and of its key.");
+    public static final ServerOption<String> KEY_STORE_PASSWORD_PATH = passwordPath("ssl.keyStore");
+    public static final ServerOption<String> TRUST_STORE = row(
+            "ssl.trustStore.location",
+            OptionType.texts(FILE_OR_EMPTY),
+            "",
+            "Certificates of trusted clients or of their issuers. Required unless ssl.clientAuth is none."
+                    + " After a change the server uses the new file for the next connection.");
+    public static final ServerOption<String> TRUST_STORE_TYPE =
+            storeType("ssl.trustStore.type", "ssl.trustStore.location");
+    public static final ServerOption<String> TRUST_STORE_PASSWORD =
+            row("ssl.trustStore.password", OptionType.passwords(PASSWORD), "", "Password of the trust store.");
+    public static final ServerOption<String> TRUST_STORE_PASSWORD_PATH = passwordPath("ssl.trustStore");
+    public static final ServerOption<String> CLIENT_AUTH = row(
+            "ssl.clientAuth",
+            OptionType.oneOfIgnoringCase("need", "want", "none"),
+            "need",
+            "Whether clients must present a certificate (need), can present one (want), or are not asked"
+                    + " (none). The subject of a trusted certificate is the x509 identity of the client.");
+    public static final ServerOption<String> PROTOCOL = row(
+            "ssl.protocol",
+            newestTls(),
+            NEWEST_TLS,
+            "Newest version of TLS. The server also accepts older versions from TLSv1.2 on, unless"
+                    + " ssl.enabledProtocols is set.");
+    public static final ServerOption<List<String>> ENABLED_PROTOCOLS = row(
+            "ssl.enabledProtocols",
+            enabledTls(),
+            List.of(),
+            "Versions of TLS that the server accepts. If it is empty, ssl.protocol applies.");
+    public static final ServerOption<List<String>> CIPHER_SUITES =
+            row("ssl.ciphersuites", cipherSuites(), List.of(), "Cipher suites that the server accepts.");
+    public static final ServerOption<Boolean> CRL = row(
+            "ssl.crl",
+            OptionType.propertyFlags(),
+            false,
+            "Whether the server refuses clients with a revoked certificate. The revocation lists are in the PEM file of"
+                    + " ssl.trustStore.location. With -Dcom.sun.security.enableCRLDP=true the JDK also downloads lists.");
+    public static final ServerOption<Boolean> OCSP = row(
+            "ssl.ocsp",
+            OptionType.propertyFlags(),
+            false,
+            "Whether the server asks the authority of a certificate (OCSP) if it was revoked. If the authority does not"
+                    + " answer, the server uses revocation lists.");
+    public static final ServerOption<Integer> DETECTION_TIMEOUT = row(
+            "ssl.handshakeDetectionTimeoutMillis",
+            OptionType.propertyInts(1, MILLIS_PER_DAY, "milliseconds"),
+            5_000,
+            "Time in which a client that can use TLS must send its first byte. After that the server closes"
+                    + " the connection.");
+    public static final ServerOption<Integer> HANDSHAKES_MAX = row(
+            "netty.server.outstandingHandshake.limit",
+            OptionType.propertyInts(-1, 1_000_000, "handshakes"),
+            1_000,
+            "Largest number of simultaneous TLS handshakes. The server closes further connections. 0 and -1"
+                    + " mean no limit, which is the default of Apache ZooKeeper.");
+
+    // Authentication of clients
+
+    public static final ServerOption<String> X509_SUPER_USER = row(
+            "X509AuthenticationProvider.superUser",
+            OptionType.texts("the subject of a certificate, or empty for no super user"),
+            "",
+            "Subject of the super user's certificate. A client with this certificate passes all access" + " checks.");
+
+    public static final ServerOption<String> IDENTITY_SOURCE = row(
+            "X509AuthenticationProvider.clientCertIdType",
+            OptionType.oneOfIgnoringCase(SUBJECT, "SAN"),
+            SUBJECT,
+            "Which part of its certificate is the x509 identity of a client: the subject, or an alternative name (SAN)."
+                    + " The subject also applies if no single alternative name fits the following options.");
+    public static final ServerOption<Integer> IDENTITY_NAME_TYPE = row(
+            "X509AuthenticationProvider.clientCertIdSanMatchType",
+            OptionType.exactInts(0, 8, ""),
+            6,
+            "Type of the alternative name: 1 for an e-mail address, 2 for a host name, 6 for a URI.");
+    public static final ServerOption<String> IDENTITY_NAME = row(
+            "X509AuthenticationProvider.clientCertIdSanMatchRegex",
+            OptionType.patterns(),
+            ".*",
+            "Selects the alternative name if there are several of this type.");
+    public static final ServerOption<String> IDENTITY_PART = row(
+            "X509AuthenticationProvider.clientCertIdSanExtractRegex",
+            OptionType.patterns(),
+            ".*",
+            "Selects the part of the alternative name that is the identity.");
+    public static final ServerOption<Integer> IDENTITY_GROUP = row(
+            "X509AuthenticationProvider.clientCertIdSanExtractMatcherGroupIndex",
+            OptionType.exactInts(0, 100, ""),
+            0,
+            "Group of clientCertIdSanExtractRegex that is the identity. 0 means the whole match.");
+
+    public static final ServerOption<List<String>> AUTH_PROVIDERS = row(
+            "authProvider.N",
+            OptionType.words("names of classes"),
+            List.of(),
+            "Authentication providers, one for each N, where N is any text. " + SASL_PROVIDER
+                    + " enables SASL. The KeyAuthenticationProvider and the EnsembleAuthenticationProvider of the same"
+                    + " package enable the schemes key and ensemble. Those for digest and ip need no entry, and with TLS the one for x509 neither."
+                    + " Other classes implement dev.baton.server.options.AuthenticationProvider.");
+    public static final ServerOption<String> JAAS_CONFIG = add(new ServerOption<>(
+            "java.security.auth.login.config",
+            "java.security.auth.login.config",
+            OptionType.texts(FILE_OR_EMPTY),
+            "",
+            "JAAS file for SASL. It contains either users and their passwords, as options such as user_bob=\"secret\""
+                    + " of " + PROVIDERS + "DigestLoginModule, or the Kerberos principal of this server with the"
+                    + " Krb5LoginModule of the JDK. The server reads it only at the start."));
+    public static final ServerOption<String> SASL_SECTION = row(
+            "sasl.serverconfig",
+            OptionType.texts("the name of a section"),
+            "Server",
+            "Name of the section in the JAAS file.");
+
+    private SecurityOptions() {}
+
+    /** Returns the supported version that is nearest to an older one, or null for a text that names no version. */
+    private static @Nullable String nearestTls(@Nullable String version) {
+        if (version == null || !version.startsWith("TLS")) {
+            return null;
+        }
+        return version.equals("TLS") ? NEWEST_TLS : OLDEST_TLS;
+    }
+
+    /** Returns the supported ones of these versions, or the oldest supported one if there is none. */
+    private static @Nullable List<String> supportedTls(@Nullable List<String> versions) {
+        if (versions == null || !versions.stream().allMatch(version -> version.startsWith("TLS"))) {
+            return null;
+        }
+        List<String> supported = versions.stream()
+                .filter(List.of(NEWEST_TLS, OLDEST_TLS)::contains)
+                .toList();
+        return supported.isEmpty() ? List.of(OLDEST_TLS) : supported;
+    }
+
+    /** Accepts each version that Apache ZooKeeper accepts for {@code ssl.protocol}. */
+    static OptionType<String> newestTls() {
+        return OptionType.oneOfIgnoringCase(NEWEST_TLS, OLDEST_TLS)
+                .withReplacement((parsed, standard) -> nearestTls(parsed));
+    }
+
+    /** Accepts each list that Apache ZooKeeper accepts for {@code ssl.enabledProtocols}. */
+    static OptionType<List<String>> enabledTls() {
+        return OptionType.wordsOf(NEWEST_TLS, OLDEST_TLS).withReplacement((parsed, standard) -> supportedTls(parsed));
+    }
+
+    static OptionType<List<String>> cipherSuites() {
+        return OptionType.words("names of the JDK's cipher suites, separated by commas, or empty for its choice");
+    }
+
+    /** Accepts the types of key stores, and an empty text. */
+    static OptionType<String> storeTypes() {
+        return OptionType.oneOfIgnoringCase(
+                Stream.concat(Stream.of(""), StoreFile.TYPES.stream()).toArray(String[]::new));
+    }
+
+    static List<ServerOption<?>> rows() {
+        return ROWS;
+    }
+
+    private static ServerOption<String> storeType(String key, String of) {
+        return row(
+                key,
+                storeTypes(),
+                "",
+                "Format of " + of + ". If it is empty, the ending of the file name decides: .jks, .p12 or .pem.");
+    }
+
+    private static ServerOption<String> passwordPath(String store) {
+        return row(
+                store + ".passwordPath",
+                OptionType.texts(FILE_OR_EMPTY),
+                "",
+                "File that contains the password. It replaces " + store + ".password.");
+    }
+
+    private static <T> ServerOption<T> row(String key, OptionType<T> type, T defaultValue, String text) {
+        return add(new ServerOption<>(key, "zookeeper." + key, type, defaultValue, text));
+    }
+
+    private static <T> ServerOption<T> add(ServerOption<T> option) {
+        ROWS.add(option);
+        return option;
+    }
+}

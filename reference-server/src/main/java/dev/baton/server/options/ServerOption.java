@@ -1,0 +1,137 @@
+package dev.baton.server.options;
+
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One option of the server: its names, its default, its allowed values and its description. Immutable.
+ *
+ * @param <T> type of the value
+ */
+public final class ServerOption<T> {
+    private final String key;
+    private final String property;
+    private final OptionType<T> type;
+    private final T defaultValue;
+    private final String description;
+
+    ServerOption(String key, String property, OptionType<T> type, T defaultValue, String description) {
+        this.key = key;
+        this.property = property;
+        this.type = type;
+        this.defaultValue = defaultValue;
+        this.description = description;
+    }
+
+    /** Returns the name in a configuration file, without the prefix {@code zookeeper.}. */
+    public String key() {
+        return key;
+    }
+
+    /** Returns the name of the system property. */
+    public String property() {
+        return property;
+    }
+
+    /**
+     * Returns all names of the system property, the most important one first. Apache ZooKeeper reads some properties
+     * without its prefix, and operators set them with it too.
+     */
+    public List<String> properties() {
+        String prefixed = "zookeeper." + key;
+        return property.equals(prefixed) ? List.of(property) : List.of(property, prefixed);
+    }
+
+    /** Returns the value of an option that is not set. */
+    public T defaultValue() {
+        return defaultValue;
+    }
+
+    /** Returns one or more sentences that say what the option does. */
+    public String description() {
+        return description;
+    }
+
+    /** Returns a description of the allowed values with their unit. */
+    public String allowed() {
+        return type.allowed();
+    }
+
+    /**
+     * A value that was read from text.
+     *
+     * @param value the value to use
+     * @param warning one line for the operator if the server uses another value than the text says, or null
+     */
+    public record Reading<T>(T value, @Nullable String warning) {}
+
+    /**
+     * Reads a value from text. Apache ZooKeeper accepts some values that are not allowed here. For these, the result is
+     * the nearest allowed value, with a warning.
+     *
+     * @throws InvalidOptionException if no other value can replace the text; the message names the key, the value and
+     *     the allowed values
+     */
+    public Reading<T> read(String text) {
+        T parsed;
+        try {
+            parsed = type.parse(text.trim());
+        } catch (IllegalArgumentException e) {
+            parsed = null;
+        }
+        if (parsed != null && type.accepts(parsed)) {
+            return new Reading<>(parsed, null);
+        }
+        T other = type.replacement().choose(parsed, defaultValue);
+        if (other == null) {
+            // The printed form of a secret hides it.
+            throw refused(parsed == null ? text : type.print(parsed));
+        }
+        return new Reading<>(
+                other,
+                "Option " + key + ": value '" + text.trim() + "' is not allowed, so the server uses "
+                        + quoted(format(other)) + ". Allowed: " + allowed() + ".");
+    }
+
+    /**
+     * Returns the value of {@link #read} without its warning.
+     *
+     * @throws InvalidOptionException if the value is not allowed
+     */
+    public T parse(String text) {
+        return read(text).value();
+    }
+
+    /**
+     * Returns the value if it is allowed.
+     *
+     * @throws InvalidOptionException if it is not; the message names the key, the value and the allowed values
+     */
+    public T validate(T value) {
+        Objects.requireNonNull(value, key);
+        if (!type.accepts(value)) {
+            throw refused(type.print(value));
+        }
+        return value;
+    }
+
+    /** Returns the value as text for a configuration file. A password becomes asterisks. */
+    public String format(T value) {
+        return type.print(value);
+    }
+
+    private InvalidOptionException refused(String value) {
+        return new InvalidOptionException("Option " + key + ": value '" + value.trim() + "' is not allowed. Allowed: "
+                + allowed() + ". Default: " + quoted(format(defaultValue)) + ".");
+    }
+
+    private static String quoted(String value) {
+        return value.isEmpty() ? "empty" : value;
+    }
+
+    @Override
+    public String toString() {
+        return key;
+    }
+}

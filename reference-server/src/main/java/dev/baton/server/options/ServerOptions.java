@@ -1,0 +1,246 @@
+package dev.baton.server.options;
+
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of a server. Immutable: each {@code with} method returns a changed copy. These methods check single
+ * values. {@code BatonServer.start} checks whether the values fit each other.
+ */
+public final class ServerOptions {
+    /** Number of a server that is not in an ensemble. */
+    private static final long NO_ID = -1;
+
+    /** All options have their default values. */
+    public static final ServerOptions DEFAULT = new ServerOptions(Map.of(), null, NO_ID, null);
+
+    private final Map<ServerOption<?>, Object> values;
+    private final @Nullable EnsembleConfig ensembleConfig;
+    private final long serverId;
+    private final @Nullable Path configFile;
+
+    private ServerOptions(
+            Map<ServerOption<?>, Object> values,
+            @Nullable EnsembleConfig ensembleConfig,
+            long serverId,
+            @Nullable Path configFile) {
+        this.values = values;
+        this.ensembleConfig = ensembleConfig;
+        this.serverId = serverId;
+        this.configFile = configFile;
+    }
+
+    /** Returns the value of an option, or its default. */
+    @SuppressWarnings("unchecked") // with() stores only values of the option's own type
+    public <T> T get(ServerOption<T> option) {
+        Object value = values.get(option);
+        return value == null ? option.defaultValue() : (T) value;
+    }
+
+    /** Returns whether the option was set, also if its value is the default. */
+    public boolean isSet(ServerOption<?> option) {
+        return values.containsKey(option);
+    }
+
+    /**
+     * Returns a copy with another value of one option.
+     *
+     * @throws InvalidOptionException if the value is not allowed
+     */
+    public <T> ServerOptions with(ServerOption<T> option, T value) {
+        Map<ServerOption<?>, Object> changed = new LinkedHashMap<>(values);
+        changed.put(option, option.validate(value));
+        return new ServerOptions(changed, ensembleConfig, serverId, configFile);
+    }
+
+    /**
+     * Returns a copy with another value of one option, which this method reads from text.
+     *
+     * @throws InvalidOptionException if the value is not allowed
+     */
+    public <T> ServerOptions withText(ServerOption<T> option, String text) {
+        return with(option, option.parse(text));
+    }
+
+    /**
+     * Sets the directory for snapshots. The transaction log is there too, unless {@link OptionTable#DATA_LOG_DIR} is
+     * set.
+     */
+    public ServerOptions withDataDir(Path dir) {
+        return with(OptionTable.DATA_DIR, dir);
+    }
+
+    /** Sets the client port. With 0 the server takes a free port, which {@link BatonServer#clientPort()} returns. */
+    public ServerOptions withClientPort(int port) {
+        return with(OptionTable.CLIENT_PORT, port);
+    }
+
+    /** Sets the length of a tick, from 1 ms to one day. Other time limits of the server are multiples of it. */
+    public ServerOptions withTickTime(Duration tick) {
+        return with(OptionTable.TICK_TIME, Math.toIntExact(tick.toMillis()));
+    }
+
+    /**
+     * Sets the shortest and the longest session timeout that the server grants. It adjusts a requested timeout to this
+     * range.
+     */
+    public ServerOptions withSessionTimeouts(Duration min, Duration max) {
+        return with(OptionTable.MIN_SESSION_TIMEOUT, Math.toIntExact(min.toMillis()))
+                .with(OptionTable.MAX_SESSION_TIMEOUT, Math.toIntExact(max.toMillis()));
+    }
+
+    /**
+     * Makes the server a member of an ensemble.
+     *
+     * @param config the configuration with every member, including this one. All members need the same
+     * @param ownServerId number of this member
+     * @throws InvalidOptionException if the configuration has no member with this number
+     */
+    public ServerOptions withEnsembleConfig(EnsembleConfig config, long ownServerId) {
+        if (!config.members().containsKey(ownServerId)) {
+            throw new InvalidOptionException(
+                    "There is no entry server." + ownServerId + " for this server, whose number is " + ownServerId
+                            + ". Allowed: " + config.members().keySet() + ".");
+        }
+        return new ServerOptions(values, config, ownServerId, configFile);
+    }
+
+    /**
+     * Sets the file that contained these options. After a reconfiguration the server updates this file, as Apache
+     * ZooKeeper does. Without a file the server stores the new configuration in the data directory.
+     */
+    public ServerOptions withConfigFile(Path file) {
+        return new ServerOptions(values, ensembleConfig, serverId, file);
+    }
+
+    /** Returns the file that contained the options, if there is one. */
+    public Optional<Path> configFile() {
+        return Optional.ofNullable(configFile);
+    }
+
+    /** Returns the configuration of the ensemble, or an empty value for a standalone server. */
+    public Optional<EnsembleConfig> ensembleConfig() {
+        return Optional.ofNullable(ensembleConfig);
+    }
+
+    /** Returns the number of this member in its ensemble, or 0 for a standalone server. */
+    public long serverId() {
+        return serverId == NO_ID ? 0 : serverId;
+    }
+
+    /** Returns the directory for snapshots. */
+    public Path dataDir() {
+        return get(OptionTable.DATA_DIR);
+    }
+
+    /** Returns the directory for the transaction log. The default is {@link #dataDir()}. */
+    public Path dataLogDir() {
+        String dir = get(OptionTable.DATA_LOG_DIR);
+        return dir.isEmpty() ? dataDir() : Path.of(dir);
+    }
+
+    /**
+     * Returns the client port from the server's own {@code server.N} entry, or from {@code clientPort} if the entry has
+     * none.
+     */
+    public int clientPort() {
+        return withOwnEntry().get(OptionTable.CLIENT_PORT);
+    }
+
+    /**
+     * Returns the address for clients from the server's own {@code server.N} entry, or from {@code clientPortAddress}
+     * if the entry has none. An empty text means all addresses.
+     */
+    public String clientHost() {
+        return withOwnEntry().get(OptionTable.CLIENT_PORT_ADDRESS);
+    }
+
+    /**
+     * Returns whether the server has a port without TLS. It has none if {@code secureClientPort} is set and neither
+     * {@code clientPort} nor the {@code server.N} entry names a port.
+     */
+    public boolean hasPlainPort() {
+        return get(SecurityOptions.SECURE_CLIENT_PORT) == SecurityOptions.NO_PORT
+                || withOwnEntry().isSet(OptionTable.CLIENT_PORT);
+    }
+
+    /** Returns whether the server accepts TLS on any port. */
+    public boolean isTlsEnabled() {
+        return get(SecurityOptions.SECURE_CLIENT_PORT) != SecurityOptions.NO_PORT
+                || get(SecurityOptions.PORT_UNIFICATION);
+    }
+
+    private ServerOptions withOwnEntry() {
+        return ensembleConfig == null ? this : withClientAddressOf(ensembleConfig.member(serverId));
+    }
+
+    /**
+     * Returns a copy with the client address of a member's entry. The copy keeps {@code clientPort} if the entry has no
+     * port. It keeps {@code clientPortAddress} if the entry has no address.
+     */
+    public ServerOptions withClientAddressOf(EnsembleMember entry) {
+        if (entry.clientPort() == EnsembleMember.NO_PORT) {
+            return this;
+        }
+        ServerOptions moved = withClientPort(entry.clientPort());
+        return entry.clientHost().isEmpty() ? moved : moved.with(OptionTable.CLIENT_PORT_ADDRESS, entry.clientHost());
+    }
+
+    /** Returns the length of a tick. */
+    public Duration tickTime() {
+        return Duration.ofMillis(get(OptionTable.TICK_TIME));
+    }
+
+    /** Returns the shortest session timeout that the server grants. The default is 2 ticks. */
+    public Duration sessionTimeoutMin() {
+        return orTicks(get(OptionTable.MIN_SESSION_TIMEOUT), 2);
+    }
+
+    /** Returns the longest session timeout that the server grants. The default is 20 ticks. */
+    public Duration sessionTimeoutMax() {
+        return orTicks(get(OptionTable.MAX_SESSION_TIMEOUT), 20);
+    }
+
+    /** Returns a timeout, or a number of ticks for the value -1. The milliseconds of the result fit into an int. */
+    private Duration orTicks(int millis, long ticks) {
+        return Duration.ofMillis(
+                millis == -1 ? Math.min(ticks * get(OptionTable.TICK_TIME), Integer.MAX_VALUE) : millis);
+    }
+
+    /**
+     * Returns all options as lines of a configuration file, in the order of {@link OptionTable}. It replaces passwords
+     * by asterisks.
+     */
+    public String format() {
+        StringBuilder out = new StringBuilder();
+        ServerOptions inForce = withOwnEntry();
+        for (ServerOption<?> option : OptionTable.rows()) {
+            if (!option.equals(OptionTable.CLIENT_PORT) || hasPlainPort()) {
+                out.append(option.key())
+                        .append('=')
+                        .append(inForce.printed(option))
+                        .append('\n');
+            }
+        }
+        if (ensembleConfig != null) {
+            out.append("# this is server.").append(serverId).append('\n');
+            ensembleConfig.lines().forEach(line -> out.append(line).append('\n'));
+        }
+        return out.toString();
+    }
+
+    private <T> String printed(ServerOption<T> option) {
+        return option.format(get(option));
+    }
+
+    @Override
+    public String toString() {
+        return "ServerOptions[dataDir=" + dataDir() + ", clientPort=" + clientPort() + "]";
+    }
+}

@@ -1,0 +1,87 @@
+package dev.baton.server.start;
+
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.net.Endpoint;
+import dev.baton.server.net.ServerEventLoop;
+import dev.baton.server.net.client.ClientAcceptor;
+import dev.baton.server.net.peer.PeerNetwork;
+import dev.baton.server.options.ServerOptions;
+import dev.baton.server.zab.EnsembleConfigChange;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Binds this member's ports again after a reconfiguration that changes its address. Existing connections stay. Other
+ * members make their next connections to the new address.
+ *
+ * <p>The first configuration of an ensemble does not change an address. It contains the file of one member, which can
+ * use another name for the same host.
+ */
+public final class AddressChangeHandler implements Consumer<EnsembleConfigChange> {
+    private static final Logger LOG = LoggerFactory.getLogger(AddressChangeHandler.class);
+    private static final long COUNTER_MASK = 0xffff_ffffL;
+
+    private final ServerOptions options;
+    private final ServerEventLoop eventLoop;
+    private final ClientAcceptor clients;
+    private EnsembleMember own;
+    private Endpoint forClients;
+    private long version;
+    private @Nullable PeerNetwork peers;
+
+    public AddressChangeHandler(
+            ServerOptions options, ServerEventLoop eventLoop, ClientAcceptor clients, EnsembleConfig started) {
+        this.options = options;
+        this.eventLoop = eventLoop;
+        this.clients = clients;
+        this.own = started.member(options.serverId());
+        this.forClients = OptionMapper.clientEndpoint(options);
+        this.version = started.version();
+    }
+
+    /** Sets the network whose ports can move. The caller does this before the first configuration arrives. */
+    public void attach(PeerNetwork network) {
+        peers = network;
+    }
+
+    @Override
+    public void accept(EnsembleConfigChange change) {
+        if (change.active().version() <= version) {
+            return;
+        }
+        version = change.active().version();
+        EnsembleConfig config = change.active();
+        if (!config.members().containsKey(options.serverId())) {
+            return;
+        }
+        EnsembleMember before = own;
+        own = config.member(options.serverId());
+        Endpoint clientsBefore = forClients;
+        if (own.clientPort() != EnsembleMember.NO_PORT) {
+            forClients = OptionMapper.clientEndpoint(options.withEnsembleConfig(config, options.serverId()));
+        }
+        if ((version & COUNTER_MASK) != 0) {
+            move(before, clientsBefore);
+        }
+    }
+
+    private void move(EnsembleMember before, Endpoint clientsBefore) {
+        PeerNetwork network = peers;
+        if (network == null) {
+            return;
+        }
+        if (!own.sameAddress(before)) {
+            LOG.info("binding the ports of a new address from={} to={}", before, own);
+            Endpoint election = OptionMapper.peerEndpoint(options, own, own.electionPort());
+            Endpoint quorum = OptionMapper.peerEndpoint(options, own, own.quorumPort());
+            eventLoop.executor().execute(() -> network.move(election, quorum));
+        }
+        Endpoint where = forClients;
+        if (!where.equals(clientsBefore)) {
+            eventLoop.executor().execute(() -> clients.move(where, network.names()));
+        }
+    }
+}

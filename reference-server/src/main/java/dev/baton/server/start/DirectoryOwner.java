@@ -1,0 +1,297 @@
+package dev.baton.server.start;
+
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.file.ConfigFiles;
+import dev.baton.server.net.Endpoint;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
+import dev.baton.server.quorum.QuorumVerifier;
+import dev.baton.server.statemachine.ConfigZnode;
+import dev.baton.server.storage.RecoveredState;
+import dev.baton.server.storage.StorageException;
+import dev.baton.server.zab.identity.EnsembleId;
+import dev.baton.server.zab.identity.EnsembleRecord;
+import dev.baton.server.zab.identity.HistoryEnd;
+import dev.baton.server.zab.log.Zxid;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks whether a data directory belongs to the ensemble that the options describe. Without this check, a server with
+ * a copied directory would connect to the members in its data. It would then join the ensemble from which the directory
+ * was copied.
+ */
+public final class DirectoryOwner {
+    private static final Logger LOG = LoggerFactory.getLogger(DirectoryOwner.class);
+
+    private DirectoryOwner() {}
+
+    /**
+     * Returns the options for a start with {@code forceMembers}. The server entries of this member then count, so a
+     * reconfiguration cannot change the members until the operator removes the option.
+     */
+    public static ServerOptions withForcedMembers(ServerOptions options) {
+        if (!options.get(OptionTable.FORCE_MEMBERS) || !options.get(OptionTable.RECONFIG_ENABLED)) {
+            return options;
+        }
+        LOG.warn("reconfigEnabled has no effect while forceMembers=true. Remove forceMembers when all members serve.");
+        return options.with(OptionTable.RECONFIG_ENABLED, false);
+    }
+
+    /**
+     * Checks that the data directories exist if the server must not create them.
+     *
+     * @throws StorageException if one is missing
+     */
+    public static void requireDirectories(ServerOptions options) {
+        if (options.get(OptionTable.DATA_DIR_AUTOCREATE)) {
+            return;
+        }
+        for (Path dir : List.of(options.dataDir(), options.dataLogDir())) {
+            Path files = dir.resolve("version-2");
+            if (!Files.isDirectory(files)) {
+                throw new StorageException("Directory " + files + " is missing, and datadir.autocreate=false. Check"
+                        + " whether its disk is mounted, or create it for a new server.");
+            }
+        }
+    }
+
+    /**
+     * Checks that no other process accepts clients at the addresses of this server. Apache ZooKeeper does not lock its
+     * data directory. If its server still ran, this server would remove the end of a log that the other one writes.
+     *
+     * @throws IOException if a port is in use
+     */
+    public static void requireFreePorts(ServerOptions options) throws IOException {
+        if (options.hasPlainPort()) {
+            requireFree(OptionMapper.clientEndpoint(options));
+        }
+        Endpoint secure = OptionMapper.secureEndpoint(options);
+        if (secure != null) {
+            requireFree(secure);
+        }
+    }
+
+    private static void requireFree(Endpoint endpoint) throws IOException {
+        if (failureToBind(endpoint, 0) != null) {
+            // The start waits for this address later.
+            return;
+        }
+        IOException failure = failureToBind(endpoint, endpoint.port());
+        if (failure != null) {
+            throw new IOException(
+                    "Cannot listen on " + endpoint + ": " + failure.getMessage()
+                            + ". If another server uses this port and this data directory, stop it first. The data are"
+                            + " unchanged.",
+                    failure);
+        }
+    }
+
+    /** Binds a socket that never listens, so that no client can connect to it. */
+    private static @Nullable IOException failureToBind(Endpoint endpoint, int port) {
+        try (Socket probe = new Socket()) {
+            probe.setReuseAddress(true);
+            probe.bind(new InetSocketAddress(endpoint.lookUp().getAddress(), port));
+            return null;
+        } catch (IOException e) {
+            return e;
+        }
+    }
+
+    /**
+     * Returns the state of a member that starts with an empty directory although {@code db.autocreate} is false. It counts
+     * as a member that has lost its data, and gets those of the others.
+     *
+     * @throws StorageException if the server is alone
+     */
+    public static RecoveredState awaitData(ServerOptions options, RecoveredState empty) {
+        if (options.ensembleConfig().isEmpty()) {
+            throw new StorageException("There is no data in " + options.dataDir()
+                    + ", and db.autocreate=false. Check dataDir, or create an empty file "
+                    + options.dataDir().resolve("initialize") + " to begin with an empty database.");
+        }
+        LOG.warn(
+                "there is no data in {} and db.autocreate=false: this member does not vote before it has the data of a"
+                        + " leader",
+                options.dataDir());
+        return empty.withEnsemble(
+                empty.ensemble().withReported(new TreeMap<>(Map.of(options.serverId(), new HistoryEnd(1, 0)))));
+    }
+
+    /**
+     * Returns the state with the identity that the directory must store from now on.
+     *
+     * @throws StorageException if the directory belongs to other members, and the option {@code ensembleName} does not
+     *     separate it from them
+     */
+    public static RecoveredState check(ServerOptions options, RecoveredState state) throws IOException {
+        String name = options.get(OptionTable.ENSEMBLE_NAME);
+        EnsembleRecord found = state.ensemble();
+        boolean separated = !name.isEmpty() && !name.equals(found.name());
+        RecoveredState named = separated ? state.withEnsemble(rename(found, name, state.lastZxid())) : state;
+        EnsembleConfig listed = options.ensembleConfig().orElse(null);
+        if (listed == null) {
+            if (!separated) {
+                requireNoOthers(options, state);
+            }
+            return named;
+        }
+        if (!separated) {
+            requireSameEnsemble(options, listed, state);
+        }
+        return named.withEnsemble(named.zab().ensemble());
+    }
+
+    /** Checks that the data belong to no other members. Their clients would not get what this server writes alone. */
+    private static void requireNoOthers(ServerOptions options, RecoveredState state) {
+        EnsembleConfig last = lastKnown(state);
+        EnsembleRecord record = state.ensemble();
+        // Members of Apache ZooKeeper write the list of their files into the tree, without a version.
+        boolean unversioned = last == null && state.currentEpoch() > 0 && record.copiedUpTo() == 0;
+        EnsembleConfig known = unversioned ? ConfigZnode.read(state.tree()) : last;
+        if (known != null
+                && known.members().size() > 1
+                && !record.isAlone()
+                && !options.get(OptionTable.FORCE_MEMBERS)) {
+            throw new StorageException("The data in " + options.dataDir() + " belong to an ensemble with the members "
+                    + known.members().values()
+                    + ", but the configuration of this server names no other member. It would"
+                    + " serve alone, and the others would not get its writes. Correct the server entries. To make a"
+                    + " standalone server of these data on purpose, set ensembleName to a new name.");
+        }
+    }
+
+    private static void requireSameEnsemble(ServerOptions options, EnsembleConfig listed, RecoveredState state)
+            throws IOException {
+        EnsembleConfig known = known(options, state);
+        ConfigFiles files = OptionMapper.configFiles(options);
+        EnsembleConfig kept = options.get(OptionTable.RECONFIG_ENABLED) ? files.newest() : null;
+        if (known != null && isElsewhere(known, listed) && (kept == null || isElsewhere(known, kept))) {
+            throw new StorageException("The data in " + options.dataDir() + " belong to an ensemble with the members "
+                    + known.members().values() + ". The server entries of this server name none of these addresses, so"
+                    + " the directory seems to be a copy. Set ensembleName to a new name, the same on all members of the"
+                    + " copy, to start it as a separate ensemble. If the directory is no copy, correct the server"
+                    + " entries.");
+        }
+    }
+
+    /** Gives a new identity to data from another ensemble. A new directory gets its identity from its first leader. */
+    private static EnsembleRecord rename(EnsembleRecord found, String name, long lastZxid) {
+        if (lastZxid == 0 || found.isAlone()) {
+            return found.named(name, found.id(), 0);
+        }
+        LOG.warn("the data up to 0x{} belong to the new ensemble {} from now on", Long.toHexString(lastZxid), name);
+        return found.named(name, EnsembleId.ofName(name), lastZxid);
+    }
+
+    /**
+     * Returns the members in the data if this server would connect to them, or null if only the server entries count.
+     */
+    private static @Nullable EnsembleConfig known(ServerOptions options, RecoveredState state) {
+        if (options.get(OptionTable.RECONFIG_ENABLED)) {
+            EnsembleConfig last = lastKnown(state);
+            return last == null || last.version() == 0 ? null : last;
+        }
+        EnsembleConfig inForce = state.ensemble().active();
+        boolean same = inForce == null
+                || inForce.members()
+                        .keySet()
+                        .equals(options.ensembleConfig().orElseThrow().members().keySet());
+        return same ? null : inForce;
+    }
+
+    private static @Nullable EnsembleConfig lastKnown(RecoveredState state) {
+        EnsembleConfig inTree = ConfigZnode.readOwn(state);
+        EnsembleConfig recorded = state.ensemble().active();
+        return inTree == null || recorded != null && recorded.version() > inTree.version() ? recorded : inTree;
+    }
+
+    private static boolean isElsewhere(EnsembleConfig known, EnsembleConfig listed) {
+        return listed.members().values().stream()
+                .noneMatch(entry -> known.members().values().stream().anyMatch(other -> isSamePlace(entry, other)));
+    }
+
+    private static boolean isSamePlace(EnsembleMember one, EnsembleMember other) {
+        return one.host().equals(other.host())
+                && (one.quorumPort() == other.quorumPort() || one.electionPort() == other.electionPort());
+    }
+
+    /**
+     * Returns the options with the active members, if a reconfiguration has changed them. Different server entries have
+     * no effect.
+     */
+    public static ServerOptions withMembersInForce(ServerOptions options, RecoveredState state) throws IOException {
+        EnsembleConfig configured = options.ensembleConfig().orElse(null);
+        if (configured == null || !options.get(OptionTable.RECONFIG_ENABLED)) {
+            return options;
+        }
+        ServerOptions kept = withRecordedMembers(OptionMapper.withKeptMembers(options), configured, state);
+        EnsembleConfig inFile = kept.ensembleConfig().orElse(configured);
+        if (inFile.version() != 0 && inFile.version() <= state.ensemble().copiedUpTo()) {
+            return options;
+        }
+        EnsembleConfig inTree = ConfigZnode.readOwn(state);
+        if (inTree == null || inTree.version() < inFile.version()) {
+            warnOfEdits(configured, inFile);
+            return kept;
+        }
+        warnOfEdits(configured, inTree);
+        boolean edited =
+                inTree.version() == inFile.version() && inTree.members().containsKey(options.serverId());
+        return edited ? options.withEnsembleConfig(inTree, options.serverId()) : kept;
+    }
+
+    /**
+     * Returns the options with the recorded list, if it is later than the one in the configuration files. If the members
+     * last changed it in their files, and the server entries have the same voters, their addresses count.
+     */
+    private static ServerOptions withRecordedMembers(
+            ServerOptions kept, EnsembleConfig configured, RecoveredState state) {
+        EnsembleConfig recorded = state.ensemble().active();
+        if (recorded == null
+                || recorded.version()
+                        <= kept.ensembleConfig().orElse(configured).version()
+                || !recorded.members().containsKey(kept.serverId())) {
+            return kept;
+        }
+        boolean byFiles = Zxid.counter(recorded.version()) == 0;
+        boolean sameVoters = QuorumVerifier.of(recorded).equals(QuorumVerifier.of(configured));
+        EnsembleConfig inForce = byFiles && sameVoters ? configured.withVersion(recorded.version()) : recorded;
+        return kept.withEnsembleConfig(inForce, kept.serverId());
+    }
+
+    /** Warns of server entries that differ from the agreed configuration. */
+    private static void warnOfEdits(EnsembleConfig configured, EnsembleConfig agreed) {
+        if (agreed.version() == 0) {
+            return;
+        }
+        SortedSet<Long> ids = new TreeSet<>(configured.members().keySet());
+        ids.addAll(agreed.members().keySet());
+        for (long id : ids) {
+            EnsembleMember entry = configured.members().get(id);
+            EnsembleMember other = agreed.members().get(id);
+            boolean same =
+                    entry != null && other != null && isSamePlace(entry, other) && entry.voter() == other.voter();
+            if (!same) {
+                LOG.warn(
+                        "The option server.{} has no effect, because the members have agreed on another entry. Change it by"
+                                + " the reconfig operation. option={} agreed={}",
+                        id,
+                        entry == null ? "none" : entry.text(),
+                        other == null ? "none" : other.text());
+            }
+        }
+    }
+}

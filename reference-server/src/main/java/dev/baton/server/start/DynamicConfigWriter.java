@@ -1,0 +1,72 @@
+package dev.baton.server.start;
+
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.file.ConfigFiles;
+import dev.baton.server.zab.EnsembleConfigChange;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the configuration of the ensemble to files for the next start, in the format of Apache ZooKeeper. If it cannot
+ * write a file, it logs a warning: the transaction log contains the configuration too.
+ */
+public final class DynamicConfigWriter implements Consumer<EnsembleConfigChange> {
+    private static final Logger LOG = LoggerFactory.getLogger(DynamicConfigWriter.class);
+
+    private final ConfigFiles files;
+    private final long serverId;
+    private long activeVersion;
+
+    public DynamicConfigWriter(ConfigFiles files, long serverId, EnsembleConfig started) {
+        this.files = files;
+        this.serverId = serverId;
+        this.activeVersion = started.version();
+    }
+
+    @Override
+    public void accept(EnsembleConfigChange change) {
+        EnsembleConfig active = change.active();
+        try {
+            keepPending(change.pending());
+            if (active.version() > activeVersion) {
+                keepActive(active);
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot write the configuration of the ensemble version=0x{} cause={}",
+                    Long.toHexString(active.version()),
+                    e.toString());
+        }
+    }
+
+    private void keepPending(@Nullable EnsembleConfig pending) throws IOException {
+        if (pending == null) {
+            files.withdraw();
+        } else {
+            files.propose(pending);
+        }
+    }
+
+    /**
+     * Writes the active configuration unless this server is no member of it. The server needs its own entry at the next
+     * start, and the other members send it the current configuration then.
+     */
+    private void keepActive(EnsembleConfig active) throws IOException {
+        activeVersion = active.version();
+        EnsembleMember own = active.members().get(serverId);
+        LOG.info(
+                "active configuration version=0x{} voters={} observers={} member={}",
+                Long.toHexString(active.version()),
+                active.voters(),
+                active.observers(),
+                own != null);
+        if (own == null) {
+            return;
+        }
+        files.activate(active, own.clientPort() != EnsembleMember.NO_PORT);
+    }
+}

@@ -1,0 +1,290 @@
+package dev.baton.server.start;
+
+import dev.baton.server.driver.ServerDriver;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.file.FileStorage;
+import dev.baton.server.net.ServerEventLoop;
+import dev.baton.server.net.admin.ConnectionTotals;
+import dev.baton.server.net.admin.EventRecorder;
+import dev.baton.server.net.admin.FileFacts;
+import dev.baton.server.net.admin.LeaderMoves;
+import dev.baton.server.net.admin.LogLevels;
+import dev.baton.server.net.admin.ServerInfo;
+import dev.baton.server.net.admin.SessionEnds;
+import dev.baton.server.net.admin.Setting;
+import dev.baton.server.net.admin.Snapshots;
+import dev.baton.server.net.admin.StoredData;
+import dev.baton.server.net.client.ClientAcceptor;
+import dev.baton.server.net.http.AdminHttpServer;
+import dev.baton.server.net.tls.TlsMaterial;
+import dev.baton.server.options.AdminOptions;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.SecurityOptions;
+import dev.baton.server.options.ServerOption;
+import dev.baton.server.options.ServerOptions;
+import dev.baton.server.statemachine.Server;
+import dev.baton.server.statemachine.ServerEvents;
+import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.storage.SnapshotReceiver;
+import dev.baton.server.storage.StartTimes;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the parts of commands that concern this server's configuration and files. */
+public final class LocalServerInfo implements ServerInfo {
+    /**
+     * The release of Apache ZooKeeper whose protocol and output formats this server follows. Monitoring tools read this
+     * version.
+     */
+    private static final String COMPATIBLE_WITH = "3.9.6";
+
+    private final ServerOptions options;
+    private final FileStorage storage;
+    private final ServerDriver driver;
+    private final FileFactsReader files;
+    private final LogLevels logLevels;
+    private final @Nullable AdminHttpServer http;
+    private final EventRecorder events = new EventRecorder();
+    private final LeaderMoves leaderMoves = new LeaderMoves();
+    private final SessionEnds sessionEnds = new SessionEnds();
+    private final Snapshots snapshots;
+    private final StoredData storedData;
+    private volatile @Nullable ClientAcceptor acceptor;
+
+    /**
+     * @param tls the certificate of the server, or null if it does not use TLS
+     * @param http the server for operators, or null if there is none
+     */
+    public LocalServerInfo(
+            ServerOptions options,
+            FileStorage storage,
+            ServerDriver driver,
+            ServerEventLoop eventLoop,
+            @Nullable TlsMaterial tls,
+            @Nullable AdminHttpServer http) {
+        this.options = options;
+        this.storage = storage;
+        this.driver = driver;
+        this.files = new FileFactsReader(storage, tls, eventLoop.workerThreads("baton-files"));
+        this.logLevels = new LogLevels(eventLoop.executor());
+        this.http = http;
+        driver.listen(events);
+        driver.listen(leaderMoves);
+        driver.listen(sessionEnds);
+        this.snapshots = new Snapshots(
+                new Snapshots.Settings(
+                        options.get(AdminOptions.SNAPSHOT_ENABLED),
+                        options.get(AdminOptions.RESTORE_ENABLED),
+                        options.get(AdminOptions.RATE_INTERVAL)),
+                new SnapshotStore(storage),
+                eventLoop.executor());
+        driver.listen(snapshots);
+        this.storedData = new StoredData(
+                options.dataDir(),
+                options.dataLogDir(),
+                options.get(AdminOptions.BACKUP_DIR),
+                eventLoop.executor(),
+                eventLoop.workerThreads("baton-history"));
+    }
+
+    /** Gives operators access to the snapshots of the storage. */
+    private record SnapshotStore(FileStorage storage) implements Snapshots.Store {
+        @Override
+        public Path fileOf(long zxid) {
+            return storage.snapshotFile(zxid);
+        }
+
+        @Override
+        public SnapshotReceiver receive(long zxid, Consumer<Boolean> checked) {
+            return storage.receiveFile(zxid, checked);
+        }
+
+        @Override
+        public long pendingBytes() {
+            return storage.snapshotBytesPending();
+        }
+    }
+
+    /** Sets the acceptor after it has bound its port. */
+    public void serving(ClientAcceptor clients) {
+        acceptor = clients;
+    }
+
+    private int clientPort() {
+        if (!options.hasPlainPort()) {
+            return SecurityOptions.NO_PORT;
+        }
+        ClientAcceptor clients = acceptor;
+        return clients == null ? options.clientPort() : clients.address().getPort();
+    }
+
+    private int secureClientPort() {
+        ClientAcceptor clients = acceptor;
+        int wanted = options.get(SecurityOptions.SECURE_CLIENT_PORT);
+        return clients == null || wanted == SecurityOptions.NO_PORT
+                ? wanted
+                : clients.secureAddress().getPort();
+    }
+
+    /** Returns the version of this build, or "dev" if the classes do not come from a jar. */
+    static String ownVersion() {
+        String version = LocalServerInfo.class.getPackage().getImplementationVersion();
+        return version == null ? "dev" : version;
+    }
+
+    @Override
+    public String version() {
+        return COMPATIBLE_WITH + "-baton-" + ownVersion() + ", built on " + BuildDate.text();
+    }
+
+    @Override
+    public long serverId() {
+        return options.serverId();
+    }
+
+    @Override
+    public String clientAddress() {
+        String host = options.clientHost();
+        return clientPort() < 0 ? "" : (host.isEmpty() ? "0.0.0.0" : host) + ":" + clientPort();
+    }
+
+    @Override
+    public @Nullable String initialConfiguration() {
+        return options.get(OptionTable.RECONFIG_ENABLED)
+                ? options.ensembleConfig().map(EnsembleConfig::text).orElse(null)
+                : null;
+    }
+
+    @Override
+    public Map<String, Object> configuration(FileFacts facts) {
+        Map<String, Object> conf = new LinkedHashMap<>();
+        conf.put("clientPort", clientPort());
+        conf.put("secureClientPort", secureClientPort());
+        conf.put("dataDir", storage.snapshotDir());
+        conf.put("dataDirSize", facts.snapshotDirBytes());
+        conf.put("dataLogDir", storage.logDir());
+        conf.put("dataLogSize", facts.logDirBytes());
+        conf.put("tickTime", options.get(OptionTable.TICK_TIME));
+        conf.put("maxClientCnxns", options.get(OptionTable.MAX_CLIENT_CNXNS));
+        conf.put("minSessionTimeout", (int) options.sessionTimeoutMin().toMillis());
+        conf.put("maxSessionTimeout", (int) options.sessionTimeoutMax().toMillis());
+        conf.put("clientPortListenBacklog", options.get(OptionTable.LISTEN_BACKLOG));
+        conf.put("serverId", options.serverId());
+        options.ensembleConfig().ifPresent(ensemble -> addMembers(conf, ensemble));
+        return conf;
+    }
+
+    private void addMembers(Map<String, Object> conf, EnsembleConfig ensemble) {
+        EnsembleMember self = ensemble.member(options.serverId());
+        conf.put("initLimit", options.get(OptionTable.INIT_LIMIT));
+        conf.put("syncLimit", options.get(OptionTable.SYNC_LIMIT));
+        conf.put("electionAlg", options.get(OptionTable.ELECTION_ALG));
+        conf.put("electionPort", self.electionPort());
+        conf.put("quorumPort", self.quorumPort());
+        conf.put("peerType", self.voter() ? 0 : 1);
+        for (EnsembleMember member : ensemble.members().values()) {
+            conf.put("server." + member.serverId(), member.text());
+        }
+        conf.put("version", Long.toHexString(ensemble.version()));
+    }
+
+    @Override
+    public List<Setting> settings() {
+        ServerOptions inForce = options.ensembleConfig()
+                .map(ensemble -> options.withClientAddressOf(ensemble.member(options.serverId())))
+                .orElse(options);
+        return OptionTable.rows().stream()
+                .map(option -> setting(inForce, option))
+                .toList();
+    }
+
+    /** Describes an option. Its formatted values contain no secrets. */
+    private static <T> Setting setting(ServerOptions all, ServerOption<T> option) {
+        String value = option.format(all.get(option));
+        String defaultValue = option.format(option.defaultValue());
+        return new Setting(option.key(), value, defaultValue, all.isSet(option), option.description());
+    }
+
+    @Override
+    public ConnectionTotals connectionTotals() {
+        ClientAcceptor clients = acceptor;
+        return clients == null ? ConnectionTotals.NONE : clients.totals();
+    }
+
+    @Override
+    public ServerView.Summary logSyncTimes() {
+        return storage.logSyncTimes();
+    }
+
+    @Override
+    public StartTimes startTimes() {
+        return storage.startTimes();
+    }
+
+    @Override
+    public ServerView.Summary pauseTimes() {
+        return http == null ? ServerView.Summary.NONE : http.pauses();
+    }
+
+    @Override
+    public EventRecorder events() {
+        return events;
+    }
+
+    @Override
+    public LeaderMoves leaderMoves() {
+        return leaderMoves;
+    }
+
+    @Override
+    public SessionEnds sessionEnds() {
+        return sessionEnds;
+    }
+
+    @Override
+    public Snapshots snapshots() {
+        return snapshots;
+    }
+
+    @Override
+    public StoredData storedData() {
+        return storedData;
+    }
+
+    @Override
+    public LogLevels logLevels() {
+        return logLevels;
+    }
+
+    @Override
+    public CompletableFuture<FileFacts> readFiles() {
+        return files.read();
+    }
+
+    @Override
+    public int shedConnections(int percentage) {
+        ClientAcceptor clients = acceptor;
+        return clients == null ? 0 : clients.shed(percentage);
+    }
+
+    @Override
+    public void submit(Consumer<Server> input) {
+        driver.input(input);
+    }
+
+    @Override
+    public void report(Consumer<ServerEvents> event) {
+        driver.report(event);
+    }
+
+    @Override
+    public void resetLogSyncTimes() {
+        storage.resetLogSyncTimes();
+    }
+}

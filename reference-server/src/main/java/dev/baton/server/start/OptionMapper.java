@@ -1,0 +1,315 @@
+package dev.baton.server.start;
+
+import dev.baton.server.auth.AuthPolicy;
+import dev.baton.server.driver.AuditLog;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.file.ConfigFiles;
+import dev.baton.server.file.FileStorageOptions;
+import dev.baton.server.file.SessionSecret;
+import dev.baton.server.net.Endpoint;
+import dev.baton.server.net.client.ClientLimits;
+import dev.baton.server.net.client.ClientSecurity;
+import dev.baton.server.net.client.CredentialCheck;
+import dev.baton.server.net.http.AdminHttpServer;
+import dev.baton.server.net.peer.PeerSettings;
+import dev.baton.server.net.tls.TlsMaterial;
+import dev.baton.server.options.AdminOptions;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.SecurityOptions;
+import dev.baton.server.options.ServerOptions;
+import dev.baton.server.session.SessionPasswords;
+import dev.baton.server.statemachine.ReaperPolicy;
+import dev.baton.server.statemachine.ServerConfig;
+import dev.baton.server.statemachine.ServerLimits;
+import dev.baton.server.statemachine.SessionPolicy;
+import dev.baton.server.statemachine.SnapshotPolicy;
+import dev.baton.server.zab.ZabConfig;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the options into the settings of each part of the server. */
+public final class OptionMapper {
+    private static final long KIB = 1024;
+
+    /**
+     * Space for transactions that are longer than any request, for example the end of a session with many ephemeral
+     * znodes.
+     */
+    private static final int PACKET_BYTES = 64 << 20;
+
+    /** The old state that running snapshots keep may fill this part of the heap: one eighth. */
+    private static final int HEAP_PER_OLD_STATE = 8;
+
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private OptionMapper() {}
+
+    /**
+     * Checks whether the values of the options fit each other.
+     *
+     * @throws InvalidOptionException if they do not; the message names the options and their values
+     */
+    public static void check(ServerOptions options) {
+        long min = options.sessionTimeoutMin().toMillis();
+        long max = options.sessionTimeoutMax().toMillis();
+        if (min > max) {
+            throw new InvalidOptionException(
+                    "Options minSessionTimeout and maxSessionTimeout: the shortest session timeout (" + min
+                            + " ms) is greater than the longest (" + max
+                            + " ms). Their defaults are 2 and 20 times tickTime (" + options.get(OptionTable.TICK_TIME)
+                            + " ms).");
+        }
+        int silence = options.get(OptionTable.SILENCE_LIMIT);
+        int sync = options.get(OptionTable.SYNC_LIMIT);
+        if (silence > sync) {
+            throw new InvalidOptionException("Options silenceLimit and syncLimit: silenceLimit (" + silence
+                    + " ticks) is greater than syncLimit (" + sync
+                    + " ticks). Set a smaller silenceLimit, or 0 for the same value as syncLimit.");
+        }
+        ClientTls.check(options);
+        ClientSasl.check(options);
+        PeerSecurityMapper.check(options);
+    }
+
+    public static FileStorageOptions storage(ServerOptions options) {
+        return new FileStorageOptions(
+                options.dataDir(),
+                options.dataLogDir(),
+                options.get(OptionTable.FORCE_SYNC),
+                options.get(OptionTable.PRE_ALLOC_SIZE) * KIB,
+                options.get(OptionTable.SNAPSHOT_COMPRESSION).equals("gz"),
+                options.get(OptionTable.SNAPSHOT_TRUST_EMPTY),
+                options.get(OptionTable.DB_AUTOCREATE),
+                options.get(OptionTable.SLOW_SYNC),
+                RANDOM.nextLong());
+    }
+
+    public static ServerConfig node(ServerOptions options, SessionPasswords passwords, AuthPolicy auth)
+            throws IOException {
+        ServerConfig alone = alone(options, passwords, auth);
+        EnsembleConfig ensemble = options.ensembleConfig().orElse(null);
+        if (ensemble == null) {
+            return alone;
+        }
+        ZabConfig member = member(options, ensemble);
+        if (options.get(OptionTable.FORCE_MEMBERS)) {
+            return alone.withEnsemble(member.withReconfiguration(
+                    new ZabConfig.Reconfiguration(null, ZabConfig.Reconfiguration.Source.FILES_FORCED)));
+        }
+        return alone.withEnsemble(
+                options.get(OptionTable.RECONFIG_ENABLED)
+                        ? member.changedByTransactions(configFiles(options).next())
+                        : member);
+    }
+
+    private static ServerConfig alone(ServerOptions options, SessionPasswords passwords, AuthPolicy auth) {
+        return ServerConfig.standalone(passwords)
+                .withSessions(new SessionPolicy(
+                        options.get(OptionTable.TICK_TIME),
+                        (int) options.sessionTimeoutMin().toMillis(),
+                        (int) options.sessionTimeoutMax().toMillis(),
+                        localSessions(options)))
+                .withAuth(auth)
+                .withLimits(limitsOfNode(options))
+                .withReaper(new ReaperPolicy(
+                        options.get(OptionTable.CONTAINER_CHECK_INTERVAL),
+                        options.get(OptionTable.CONTAINER_MAX_PER_MINUTE),
+                        options.get(OptionTable.CONTAINER_MAX_NEVER_USED)))
+                .withSnapshots(new SnapshotPolicy(
+                        options.get(OptionTable.SNAP_COUNT),
+                        options.get(OptionTable.SNAP_SIZE_LIMIT) * KIB,
+                        options.get(OptionTable.PURGE_RETAIN_COUNT),
+                        TimeUnit.HOURS.toMillis(options.get(OptionTable.PURGE_INTERVAL)),
+                        Runtime.getRuntime().maxMemory() / HEAP_PER_OLD_STATE))
+                .withFeatures(new ServerConfig.Features(
+                        options.get(OptionTable.EXTENDED_TYPES),
+                        options.get(OptionTable.ENFORCE_QUOTA),
+                        options.get(OptionTable.RECONFIG_ENABLED),
+                        options.get(OptionTable.READ_ONLY_MODE),
+                        options.get(OptionTable.STANDALONE_ENABLED) ? 2 : 1))
+                .withSeed(RANDOM.nextLong());
+    }
+
+    /** Returns how the server treats local sessions. A standalone server has none. */
+    private static SessionPolicy.Local localSessions(ServerOptions options) {
+        if (options.ensembleConfig().isEmpty() || !options.get(OptionTable.LOCAL_SESSIONS)) {
+            return SessionPolicy.Local.NONE;
+        }
+        return options.get(OptionTable.LOCAL_SESSIONS_UPGRADING)
+                ? SessionPolicy.Local.UPGRADED
+                : SessionPolicy.Local.FIXED;
+    }
+
+    private static ServerLimits limitsOfNode(ServerOptions options) {
+        ServerLimits d = ServerLimits.DEFAULTS;
+        int frame = options.get(OptionTable.FRAME_BYTES_MAX);
+        return new ServerLimits(
+                options.get(OptionTable.GLOBAL_OUTSTANDING_LIMIT),
+                Math.max(d.outboundBytesSoft(), frame),
+                Math.max(d.outboundBytesHard(), 2 * frame),
+                d.proposalCountMax(),
+                d.proposalBytesMax(),
+                d.identitiesMax(),
+                d.multiOpsMax());
+    }
+
+    /**
+     * Returns the settings of ZAB. A session secret implies that every member is a Baton server, which allows a faster
+     * election.
+     */
+    static ZabConfig member(ServerOptions options, EnsembleConfig ensemble) {
+        ZabConfig config = ZabConfig.of(
+                options.serverId(),
+                ensemble,
+                TimeUnit.MILLISECONDS.toNanos(options.get(OptionTable.TICK_TIME)),
+                options.get(OptionTable.INIT_LIMIT),
+                options.get(OptionTable.SYNC_LIMIT));
+        int silence = options.get(OptionTable.SILENCE_LIMIT);
+        if (silence != 0) {
+            config = config.withSilenceLimit(silence);
+        }
+        boolean allBaton = !options.get(OptionTable.SESSION_SECRET).isEmpty();
+        return allBaton ? config.withElection(config.election().decidingWhenReachableAgree()) : config;
+    }
+
+    /**
+     * Returns the settings of the transport between members.
+     *
+     * @throws InvalidOptionException if the server cannot use a file that they need
+     */
+    public static PeerSettings peers(ServerOptions options, EnsembleConfig ensemble) {
+        int limit = options.get(OptionTable.CONNECT_TO_LEADER_LIMIT);
+        long connectMillis =
+                (long) options.get(OptionTable.TICK_TIME) * (limit == 0 ? options.get(OptionTable.INIT_LIMIT) : limit);
+        return new PeerSettings(
+                options.serverId(),
+                PeerSettings.addresses(ensemble),
+                options.get(OptionTable.CONNECT_TIMEOUT),
+                (int) Math.min(connectMillis, Integer.MAX_VALUE),
+                options.get(OptionTable.HANDSHAKE_TIMEOUT),
+                options.get(OptionTable.TICK_TIME) / 2,
+                Math.max(PACKET_BYTES, 2 * options.get(OptionTable.FRAME_BYTES_MAX)),
+                true,
+                options.get(OptionTable.TCP_KEEP_ALIVE),
+                PeerSecurityMapper.security(options));
+    }
+
+    /** Returns the files in which the server stores reconfigurations. */
+    public static ConfigFiles configFiles(ServerOptions options) {
+        return new ConfigFiles(options.configFile().orElse(null), options.dataDir());
+    }
+
+    /** Returns the options with the latest stored configuration, if it is later than the configured one. */
+    static ServerOptions withKeptMembers(ServerOptions options) throws IOException {
+        EnsembleConfig told = options.ensembleConfig().orElse(null);
+        if (told == null || !options.get(OptionTable.RECONFIG_ENABLED)) {
+            return options;
+        }
+        EnsembleConfig kept = configFiles(options).newest();
+        if (kept == null || kept.version() <= told.version() || !kept.members().containsKey(options.serverId())) {
+            return options;
+        }
+        return options.withEnsembleConfig(kept, options.serverId());
+    }
+
+    /** Returns where this server accepts other members: at the address of its server entry, or at all addresses. */
+    public static Endpoint peerEndpoint(ServerOptions options, EnsembleMember self, int port) {
+        return new Endpoint(options.get(OptionTable.QUORUM_LISTEN_ON_ALL_IPS) ? "" : self.host(), port);
+    }
+
+    /** Returns how this server derives session passwords. All members of an ensemble must use the same way. */
+    public static SessionPasswords passwords(ServerOptions options) throws IOException {
+        String secret = options.get(OptionTable.SESSION_SECRET);
+        if (!secret.isEmpty()) {
+            return SessionPasswords.keyed(secret.getBytes(StandardCharsets.UTF_8));
+        }
+        return options.ensembleConfig().isPresent()
+                ? SessionPasswords.apacheCompatible()
+                : SessionPasswords.keyed(SessionSecret.readOrCreate(options.dataDir()));
+    }
+
+    public static ClientLimits limits(ServerOptions options) {
+        return new ClientLimits(
+                options.get(OptionTable.FRAME_BYTES_MAX),
+                options.get(OptionTable.MAX_CLIENT_CNXNS),
+                options.get(OptionTable.MAX_CNXNS),
+                options.get(OptionTable.HANDSHAKE_TIMEOUT),
+                options.get(OptionTable.LISTEN_BACKLOG));
+    }
+
+    /**
+     * Returns the settings for TLS, SASL and the authentication providers.
+     *
+     * @throws InvalidOptionException if the server cannot use a file that they need
+     */
+    public static ClientSecurity security(ServerOptions options) {
+        TlsMaterial material = ClientTls.material(options);
+        ClientSecurity.Tls tls = material == null
+                ? null
+                : new ClientSecurity.Tls(
+                        material,
+                        options.get(SecurityOptions.PORT_UNIFICATION),
+                        options.get(SecurityOptions.HANDSHAKES_MAX),
+                        options.get(SecurityOptions.DETECTION_TIMEOUT),
+                        ClientTls.identityRule(options));
+        Map<String, CredentialCheck> providers = ClientAuth.providers(options);
+        ClientAuth.checkRequired(options, providers.keySet());
+        return new ClientSecurity(tls, ClientSasl.mechanism(options), providers);
+    }
+
+    /**
+     * Returns the settings of HTTP for operators, or null if the server needs none. An embedded server has HTTP only if
+     * its application asks for it, because the default port often belongs to the application.
+     */
+    public static AdminHttpServer.@Nullable Settings http(ServerOptions options) {
+        boolean wanted = options.configFile().isPresent() || options.isSet(AdminOptions.ENABLED);
+        Endpoint commands = wanted && options.get(AdminOptions.ENABLED)
+                ? new Endpoint(options.get(AdminOptions.HOST), options.get(AdminOptions.PORT))
+                : null;
+        Endpoint metrics = options.get(AdminOptions.METRICS_PROVIDER).contains("Prometheus")
+                ? new Endpoint(options.get(AdminOptions.METRICS_HOST), options.get(AdminOptions.METRICS_PORT))
+                : null;
+        return commands == null && metrics == null
+                ? null
+                : new AdminHttpServer.Settings(
+                        commands,
+                        options.get(AdminOptions.COMMAND_PATH),
+                        metrics,
+                        commands == null ? null : AdminTls.settings(options),
+                        hostNames(options));
+    }
+
+    /** Returns the host names of all members, so that an operator can use them in addresses. */
+    private static Set<String> hostNames(ServerOptions options) {
+        return options.ensembleConfig().stream()
+                .flatMap(ensemble -> ensemble.members().values().stream())
+                .map(member -> member.host().toLowerCase(Locale.ROOT))
+                .collect(Collectors.toSet());
+    }
+
+    public static AuditLog auditLog(ServerOptions options) {
+        return new AuditLog(options.get(OptionTable.AUDIT_FORMAT).equals("json"));
+    }
+
+    /** Returns where the server accepts clients, at the start and after a reconfiguration. */
+    public static Endpoint clientEndpoint(ServerOptions options) {
+        return new Endpoint(options.clientHost(), options.clientPort());
+    }
+
+    /** Returns where the server accepts clients with TLS, or null if there is no separate port for them. */
+    public static @Nullable Endpoint secureEndpoint(ServerOptions options) {
+        int port = options.get(SecurityOptions.SECURE_CLIENT_PORT);
+        return port == SecurityOptions.NO_PORT
+                ? null
+                : new Endpoint(options.get(SecurityOptions.SECURE_CLIENT_PORT_ADDRESS), port);
+    }
+}
