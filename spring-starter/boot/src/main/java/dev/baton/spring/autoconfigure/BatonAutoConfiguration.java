@@ -1,7 +1,6 @@
 package dev.baton.spring.autoconfigure;
 
 import dev.baton.client.BatonClient;
-import dev.baton.spring.lock.TransactionCheck;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -12,7 +11,6 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Lazy;
 
 /**
  * Creates the client, which connects in the background. {@code baton.enabled=false} disables it and everything that
@@ -22,11 +20,8 @@ import org.springframework.context.annotation.Lazy;
 @ConditionalOnClass(BatonClient.class)
 @ConditionalOnBooleanProperty(name = "baton.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(BatonProperties.class)
-@Lazy(false) // the constructor must run, also with lazy initialisation
 public final class BatonAutoConfiguration {
-    BatonAutoConfiguration() {
-        TransactionCheck.install();
-    }
+    BatonAutoConfiguration() {}
 
     @Bean
     @ConditionalOnMissingBean(BatonConnectionDetails.class)

@@ -42,7 +42,7 @@ public final class TransactionCheck {
     }
 
     /** Makes each blocking acquisition of a lock in this process run the check. */
-    public static void install() {
+    static void install() {
         BlockingLockHook.set(TransactionCheck::check);
     }
 

@@ -10,7 +10,6 @@ import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.internal.hook.BlockingLockHook;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.TestServer;
-import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,8 +63,7 @@ class TransactionTest {
         // the auto-configuration installs the check for the whole process
         BlockingLockHook.set(path -> {});
         new ApplicationContextRunner()
-                .withConfiguration(AutoConfigurations.of(BatonAutoConfiguration.class))
-                .withPropertyValues("baton.connect-string=" + server.connectString())
+                .withConfiguration(AutoConfigurations.of(BatonTransactionCheckAutoConfiguration.class))
                 .run(context -> assertThat(context).hasNotFailed());
         here = BatonClient.connect(ClientOptions.of(server.connectString()));
         there = BatonClient.connect(ClientOptions.of(server.connectString()));
