@@ -5,7 +5,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Lazy;
 
-/** Makes the locks of this process refuse transactions that commit after their release, see {@link TransactionCheck}. */
+/** Refuses a blocking acquisition of a lock in a transaction that commits only after the release. */
 @AutoConfiguration
 @ConditionalOnClass(Mutex.class)
 @Lazy(false) // the constructor must run, also with lazy initialisation
