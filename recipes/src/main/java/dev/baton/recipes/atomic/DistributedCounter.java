@@ -1,11 +1,11 @@
 package dev.baton.recipes.atomic;
 
+import dev.baton.recipes.internal.node.NodeUpdate;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.internal.node.BatchedNodeUpdater;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.CasLoop;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.node.MalformedValueException;
 import java.nio.ByteBuffer;
@@ -164,7 +164,7 @@ public final class DistributedCounter {
     public CompletableFuture<Void> setAsync(long value, Duration timeout) {
         byte[] data = format.encode(value);
         return updater.callbacks()
-                .unwrappedResult(updater.change("set", snapshot -> data, CasLoop.WriteIdentity.REPEATABLE, timeout)
+                .unwrappedResult(updater.change("set", snapshot -> data, NodeUpdate.WriteIdentity.REPEATABLE, timeout)
                         .thenApply(outcome -> null));
     }
 
@@ -226,18 +226,18 @@ public final class DistributedCounter {
                 .unwrappedResult(updater.change(
                                 "compareAndSet",
                                 snapshot -> decode(snapshot) == expected ? data : null,
-                                CasLoop.WriteIdentity.AMBIGUOUS,
+                                NodeUpdate.WriteIdentity.AMBIGUOUS,
                                 timeout)
                         .thenApply(BatchedNodeUpdater.Outcome::written));
     }
 
     private CompletableFuture<Long> change(String verb, LongUnaryOperator function, Duration timeout) {
         return updater.callbacks()
-                .unwrappedResult(updater.change(verb, edit(function), CasLoop.WriteIdentity.AMBIGUOUS, timeout)
+                .unwrappedResult(updater.change(verb, edit(function), NodeUpdate.WriteIdentity.AMBIGUOUS, timeout)
                         .thenApply(this::valueAfter));
     }
 
-    private BatchedNodeUpdater.Edit edit(LongUnaryOperator function) {
+    private NodeUpdate.Change edit(LongUnaryOperator function) {
         return snapshot -> format.encode(function.applyAsLong(decode(snapshot)));
     }
 

@@ -1,5 +1,6 @@
 package dev.baton.recipes.atomic;
 
+import dev.baton.recipes.internal.node.NodeUpdate;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.DeadlineExceededException;
@@ -9,7 +10,6 @@ import dev.baton.recipes.internal.node.BatchedNodeUpdater;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.node.SerialExecutor;
-import dev.baton.recipes.internal.statemachine.CasLoop;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -225,7 +225,7 @@ public final class DistributedRateLimiter {
         updater.change(
                         "acquire",
                         snapshot -> learning ? snapshot.bytes() : advance(snapshot, latest, from),
-                        CasLoop.WriteIdentity.REPEATABLE,
+                        NodeUpdate.WriteIdentity.REPEATABLE,
                         REQUEST_TIMEOUT)
                 .whenComplete((outcome, error) -> serial.execute(
                         () -> batchReceived(outcome, error, new BatchRequest(learning, latest, begun, from[0]))));

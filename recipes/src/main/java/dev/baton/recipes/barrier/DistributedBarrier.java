@@ -1,5 +1,6 @@
 package dev.baton.recipes.barrier;
 
+import dev.baton.recipes.internal.node.NodeWatch;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
@@ -10,9 +11,7 @@ import dev.baton.client.internal.ClientHooks;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
 import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.NodeConditionWaiter;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.NodeOutput;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -139,8 +138,8 @@ public final class DistributedBarrier {
     public CompletableFuture<Void> awaitAsync(Duration timeout) {
         RecipeUtils.positive(timeout);
         CompletableFuture<Void> result = new CompletableFuture<>();
-        var removal = NodeConditionWaiter.awaitAsync(
-                client, path, snapshot -> !snapshot.exists(), NodeOutput.Form.DATA, true);
+        var removal = NodeWatch.awaitAsync(
+                client, path, snapshot -> !snapshot.exists(), true);
         RecipeUtils.forward(removal.thenApply(snapshot -> null), result);
         RecipeUtils.onTimeout(
                 result,

@@ -1,13 +1,11 @@
 package dev.baton.recipes.barrier;
 
+import dev.baton.recipes.internal.node.NodeUpdate;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.internal.node.BatchedNodeUpdater;
-import dev.baton.recipes.internal.node.NodeConditionWaiter;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.CasLoop;
-import dev.baton.recipes.internal.statemachine.NodeOutput;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.node.MalformedValueException;
 import java.nio.ByteBuffer;
@@ -78,7 +76,7 @@ public final class DistributedCountDownLatch {
         byte[] data = encode(count);
         return updater.callbacks()
                 .unwrappedResult(
-                        updater.change("set count", snapshot -> data, CasLoop.WriteIdentity.REPEATABLE, timeout)
+                        updater.change("set count", snapshot -> data, NodeUpdate.WriteIdentity.REPEATABLE, timeout)
                                 .thenApply(outcome -> null));
     }
 
@@ -124,7 +122,7 @@ public final class DistributedCountDownLatch {
                 .unwrappedResult(updater.change(
                                 "count down",
                                 snapshot -> countedDown(snapshot, number),
-                                CasLoop.WriteIdentity.AMBIGUOUS,
+                                NodeUpdate.WriteIdentity.AMBIGUOUS,
                                 timeout)
                         .thenApply(outcome -> ByteBuffer.wrap(outcome.after()).getLong()));
     }
@@ -171,8 +169,8 @@ public final class DistributedCountDownLatch {
     public CompletableFuture<Void> awaitAsync(Duration timeout) {
         RecipeUtils.positive(timeout);
         CompletableFuture<Void> result = new CompletableFuture<>();
-        var zero = NodeConditionWaiter.awaitAsync(
-                client(), updater.path(), DistributedCountDownLatch::isOpen, NodeOutput.Form.DATA, true);
+        var zero = NodeWatch.awaitAsync(
+                client(), updater.path(), DistributedCountDownLatch::isOpen, true);
         RecipeUtils.forward(zero.thenApply(snapshot -> null), result);
         RecipeUtils.onTimeout(
                 result,

@@ -1,17 +1,15 @@
 package dev.baton.recipes.barrier;
 
+import dev.baton.recipes.internal.node.NodeWatch;
+import dev.baton.recipes.internal.node.NodeUpdate;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.CasRunner;
-import dev.baton.recipes.internal.node.NodeConditionWaiter;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.CasLoop;
-import dev.baton.recipes.internal.statemachine.NodeOutput;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -144,16 +142,20 @@ public final class DistributedCyclicBarrier {
         String id = UUID.randomUUID().toString();
         CompletableFuture<Long> result = new CompletableFuture<>();
         long[] phase = new long[1];
-        CasLoop loop = new CasLoop(
-                snapshot -> {
-                    State state = State.of(snapshot);
-                    phase[0] = state.phase();
-                    return state.with(id, parties).bytes();
-                },
-                CasLoop.WriteIdentity.DISTINCT,
-                (now, written) -> State.of(now).wasCounted(id, phase[0]),
-                null);
-        CasRunner.runAsync(client, "arrive", path, loop, timeout).whenComplete((settled, error) -> {
+        NodeUpdate.Change arrival = new NodeUpdate.Change() {
+            @Override
+            public byte[] apply(NodeSnapshot snapshot) {
+                State state = State.of(snapshot);
+                phase[0] = state.phase();
+                return state.with(id, parties).bytes();
+            }
+
+            @Override
+            public @Nullable Boolean isMadeIn(NodeSnapshot later) {
+                return State.of(later).wasCounted(id, phase[0]);
+            }
+        };
+        NodeUpdate.runAsync(client, "arrive", path, arrival, NodeUpdate.WriteIdentity.DISTINCT, timeout).whenComplete((settled, error) -> {
             Throwable cause = error == null ? null : RecipeUtils.unwrapped(error);
             if (cause instanceof OutcomeUnknownException) {
                 removeArrival(id, phase[0], false, timeout, result);
@@ -171,8 +173,8 @@ public final class DistributedCyclicBarrier {
     }
 
     private void awaitEnd(String id, long phase, Duration left, Duration timeout, CompletableFuture<Long> result) {
-        var phaseEnd = NodeConditionWaiter.awaitAsync(
-                client, path, snapshot -> State.of(snapshot).phase() > phase, NodeOutput.Form.DATA, false);
+        var phaseEnd = NodeWatch.awaitAsync(
+                client, path, snapshot -> State.of(snapshot).phase() > phase, false);
         // When the client begins to remove the arrival, the phase can end without it.
         AtomicBoolean decided = new AtomicBoolean();
         phaseEnd.whenComplete((open, error) -> {
@@ -203,7 +205,7 @@ public final class DistributedCyclicBarrier {
     private void removeArrival(
             String id, long phase, boolean certain, Duration timeout, CompletableFuture<Long> result) {
         AtomicBoolean tried = new AtomicBoolean(); // an attempt whose reply was lost can have succeeded
-        CasRunner.runAsync(
+        NodeUpdate.runAsync(
                         client,
                         "leave",
                         path,
@@ -217,8 +219,7 @@ public final class DistributedCyclicBarrier {
                             tried.set(true);
                             return state.without(id).bytes();
                         },
-                        CasLoop.WriteIdentity.REPEATABLE,
-                        null,
+                        NodeUpdate.WriteIdentity.REPEATABLE,
                         REMOVAL_TIMEOUT)
                 .whenComplete((settled, error) -> {
                     Boolean met = settled == null

@@ -1,5 +1,6 @@
 package dev.baton.recipes.barrier;
 
+import dev.baton.recipes.internal.node.NodeWatch;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeChildren;
@@ -7,11 +8,8 @@ import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.MaintainedNode;
-import dev.baton.recipes.internal.node.NodeConditionWaiter;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.NodeConditionMachine;
-import dev.baton.recipes.internal.statemachine.NodeOutput;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
@@ -283,12 +281,13 @@ public final class DoubleBarrierEntry implements AutoCloseable {
             return;
         }
         boolean first = others.stream().noneMatch(other -> other.compareTo(name) < 0);
-        var waiting = NodeConditionWaiter.awaitAsync(
-                client,
-                path,
-                new NodeConditionMachine(
-                        snapshot -> isComplete(snapshot, others, first), NodeOutput.Form.CHILDREN, false),
-                snapshot -> cleanUpLater(snapshot, departure));
+        var waiting = NodeWatch.awaitChildrenAsync(client, path, snapshot -> {
+ boolean complete = isComplete(snapshot, others, first);
+ if (!complete) {
+ cleanUpLater(snapshot, departure);
+ }
+ return complete;
+ });
         RecipeUtils.forward(waiting.thenApply(Remains::of), departure);
         departure.whenComplete((remains, error) -> waiting.cancel(false));
     }

@@ -1,5 +1,6 @@
 package dev.baton.recipes.barrier;
 
+import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.Transaction;
@@ -7,10 +8,8 @@ import dev.baton.client.error.BadVersionException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
 import dev.baton.data.CreateMode;
-import dev.baton.recipes.internal.node.NodeConditionWaiter;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
-import dev.baton.recipes.internal.statemachine.NodeOutput;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.wire.path.ZnodePath;
 import java.nio.charset.StandardCharsets;
@@ -71,11 +70,10 @@ final class ReadyNode {
 
     /** Waits until the znode admits members that arrived up to a zxid. */
     CompletableFuture<NodeSnapshot> await(long zxid) {
-        return NodeConditionWaiter.awaitAsync(
+        return NodeWatch.awaitAsync(
                 client,
                 path,
                 snapshot -> snapshot.exists() && admits(zxid, snapshot.data(), snapshot.czxid()),
-                NodeOutput.Form.DATA,
                 false);
     }
 

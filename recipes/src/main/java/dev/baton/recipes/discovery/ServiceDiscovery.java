@@ -1,5 +1,6 @@
 package dev.baton.recipes.discovery;
 
+import dev.baton.recipes.internal.node.NodeUpdate;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DeleteOptions;
@@ -7,9 +8,7 @@ import dev.baton.client.NodeData;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.CasRunner;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.CasLoop;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.time.Duration;
@@ -129,13 +128,12 @@ public final class ServiceDiscovery {
         }
         byte[] json = InstanceJson.write(instance);
         String path = path(instance.name(), instance.id());
-        return callbacks.unwrappedResult(CasRunner.runAsync(
+        return callbacks.unwrappedResult(NodeUpdate.runAsync(
                         library,
                         "put",
                         path,
                         snapshot -> json,
-                        CasLoop.WriteIdentity.REPEATABLE,
-                        null,
+                        NodeUpdate.WriteIdentity.REPEATABLE,
                         RecipeUtils.positive(timeout))
                 .thenApply(settled -> null));
     }

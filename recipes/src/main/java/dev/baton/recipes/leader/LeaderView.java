@@ -1,30 +1,21 @@
 package dev.baton.recipes.leader;
 
+import dev.baton.recipes.internal.node.NodeWatch;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.ReadOptions;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
-import dev.baton.client.event.Watcher;
 import dev.baton.client.internal.ClientHooks;
-import dev.baton.client.internal.ExponentialBackoff;
-import dev.baton.client.internal.SafeLogger;
-import dev.baton.data.WatcherType;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.OrderedNotifier;
-import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
 import dev.baton.wire.path.ZnodePath;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
 
 /**
  * Follows the leader at a path, without taking part in the election. Listeners receive the leaders in the order of
@@ -32,44 +23,30 @@ import org.slf4j.Logger;
  * broken, it keeps the leader that it knows. Thread-safe.
  */
 public final class LeaderView implements AutoCloseable {
-    private static final Logger LOG = SafeLogger.of(LeaderView.class);
-    private static final Duration RETRY = Duration.ofMillis(500);
-
     private final BatonClient client;
     private final Callbacks callbacks;
     private final String path;
     private final OrderedNotifier<Optional<Participant>> listeners = new OrderedNotifier<>();
-    private final AtomicInteger looks = new AtomicInteger();
-    private final Watcher watcher = event -> look();
-    private final ListenerRegistration states;
+    private final ListenerRegistration watch;
 
     private volatile Optional<Participant> leader = Optional.empty();
-    private volatile boolean known;
     private volatile boolean closed;
 
-    // written by the client's event loop only
-    private volatile long session;
-    private volatile long lastToken;
+    // only the listener of the watch uses these
+    private boolean known;
+    private long lastToken;
 
     private LeaderView(BatonClient client, String path) {
         this.client = ClientHooks.onEventLoop(client);
         this.callbacks = Callbacks.of(client);
         this.path = path;
-        // the server keeps the watch until the session ends
-        this.states = ClientHooks.addListener(this.client, change -> {
-            if (change.current().isConnected() && change.newSessionId() != session) {
-                session = change.newSessionId();
-                look();
-            }
-        });
+        this.watch = NodeWatch.follow(client, path, this::read, this::take);
     }
 
     /** Follows the leader at a path until {@link #close}. */
     @CheckReturnValue
     public static LeaderView open(BatonClient client, String path) {
-        LeaderView view = new LeaderView(client, path);
-        view.look();
-        return view;
+        return new LeaderView(client, RecipeUtils.path(path));
     }
 
     /** Returns the leader that this view knows; empty if there is none, or if no server has answered yet. */
@@ -97,69 +74,28 @@ public final class LeaderView implements AutoCloseable {
         return callbacks.unwrappedResult(ElectionParticipants.askLeader(client, path));
     }
 
-    /** Reads the leader. Only one read runs at a time; if something changes meanwhile, another one follows. */
-    private void look() {
-        if (closed || client.state().isFinal() || looks.getAndIncrement() != 0) {
-            return;
-        }
-        seen().whenComplete((seen, error) -> {
-            boolean again = looks.getAndSet(0) > 1;
-            if (closed) {
-                unwatch(); // this read has set a watch after the end
-                return;
-            }
-            if (error != null && !client.state().isFinal()) {
-                LOG.debug("could not read the leader path={}", path, error);
-                var unused = RecipeTimer.after(ExponentialBackoff.randomised(RETRY), this::look);
-                return;
-            }
-            if (error == null) {
-                take(seen);
-            }
-            if (again) {
-                look();
-            }
-        });
+    /** Reads the leader, and the published value if the znode of the election has data. */
+    private CompletableFuture<Optional<Participant>> read() {
+        return client.getChildrenAsync(path)
+                .thenCompose(children -> {
+                    CompletableFuture<Optional<LeaderMetadata>> published = children.stat().dataLength() == 0
+                            ? CompletableFuture.completedFuture(Optional.empty())
+                            : LeaderMetadata.read(client, path);
+                    return readFirst(QueuePosition.inOrder(AdmissionRule.participants(children.names())))
+                            .thenCombine(published, (first, value) -> first.map(one -> LeaderMetadata.addTo(one, value)));
+                })
+                // There is no election, or the first znode was deleted after the list. The watch reports what follows.
+                .exceptionallyCompose(error -> RecipeUtils.unwrapped(error) instanceof NoNodeException
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : CompletableFuture.failedFuture(error));
     }
 
-    /**
-     * Reads the leader with watches. The watch of {@code exists} also reports changes of the data, which is the
-     * published value.
-     */
-    private CompletableFuture<Optional<Participant>> seen() {
-        ReadOptions watching = ReadOptions.DEFAULT.withWatcher(watcher);
-        return client.existsAsync(path, watching).thenCompose(stat -> {
-            if (stat.isEmpty()) {
-                return CompletableFuture.completedFuture(Optional.empty());
-            }
-            CompletableFuture<Optional<LeaderMetadata>> published = stat.get().dataLength() == 0
-                    ? CompletableFuture.completedFuture(Optional.empty())
-                    : LeaderMetadata.read(client, path);
-            return client.getChildrenAsync(path, watching)
-                    .thenCompose(children -> read(QueuePosition.inOrder(AdmissionRule.participants(children.names()))))
-                    .thenCombine(published, (leader, value) -> leader.map(one -> LeaderMetadata.addTo(one, value)));
-        });
-    }
-
-    private CompletableFuture<Optional<Participant>> read(List<String> inOrder) {
+    private CompletableFuture<Optional<Participant>> readFirst(List<String> inOrder) {
         if (inOrder.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         String node = ZnodePath.child(path, inOrder.get(0));
-        return client.getDataAsync(node)
-                .handle((data, error) -> {
-                    if (error == null) {
-                        return CompletableFuture.completedFuture(
-                                Optional.of(ElectionParticipants.participantOf(node, data)));
-                    }
-                    Throwable cause =
-                            error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
-                    // the znode was deleted after the list: the watch on the children reports that
-                    return cause instanceof NoNodeException
-                            ? CompletableFuture.completedFuture(Optional.<Participant>empty())
-                            : CompletableFuture.<Optional<Participant>>failedFuture(cause);
-                })
-                .thenCompose(next -> next);
+        return client.getDataAsync(node).thenApply(data -> Optional.of(ElectionParticipants.participantOf(node, data)));
     }
 
     private void take(Optional<Participant> seen) {
@@ -183,12 +119,7 @@ public final class LeaderView implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        states.close();
-        unwatch();
-    }
-
-    private void unwatch() {
-        RecipeUtils.unwatch(client, path, WatcherType.ANY, watcher);
+        watch.close();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.baton.recipes.node;
 
+import dev.baton.recipes.internal.node.NodeUpdate;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
@@ -8,7 +9,6 @@ import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.BatchedNodeUpdater;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.CasLoop;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.time.Duration;
 import java.util.Optional;
@@ -132,7 +132,7 @@ public final class NodeValue<T> {
     public CompletableFuture<Void> setAsync(T value, Duration timeout) {
         byte[] data = codec.encode(value);
         return updater.callbacks()
-                .unwrappedResult(updater.change("set", snapshot -> data, CasLoop.WriteIdentity.REPEATABLE, timeout)
+                .unwrappedResult(updater.change("set", snapshot -> data, NodeUpdate.WriteIdentity.REPEATABLE, timeout)
                         .thenApply(outcome -> null));
     }
 
@@ -195,7 +195,7 @@ public final class NodeValue<T> {
                 .unwrappedResult(updater.change(
                                 "compareAndSet",
                                 snapshot -> zxidOf(snapshot) == expected.zxid() ? data : null,
-                                CasLoop.WriteIdentity.AMBIGUOUS,
+                                NodeUpdate.WriteIdentity.AMBIGUOUS,
                                 timeout)
                         .thenApply(BatchedNodeUpdater.Outcome::written));
     }

@@ -3,8 +3,6 @@ package dev.baton.recipes.internal.node;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.internal.ClientHooks;
-import dev.baton.recipes.internal.statemachine.CasLoop;
-import dev.baton.recipes.internal.statemachine.NodeNotice;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -43,15 +41,10 @@ public final class BatchedNodeUpdater {
     private long timerAtNanos;
     private @Nullable NodeSnapshot last;
 
-    /** Returns the new data, or null to leave the znode as it is. The call fails with what this function throws. */
-    public interface Edit {
-        byte @Nullable [] apply(NodeSnapshot present);
-    }
-
     private static final class Pending {
         final String verb;
-        final Edit edit;
-        final CasLoop.WriteIdentity identity;
+        final NodeUpdate.Change edit;
+        final NodeUpdate.WriteIdentity identity;
         final long deadlineNanos;
         final boolean byUser;
         final CompletableFuture<Outcome> result = new CompletableFuture<>();
@@ -68,7 +61,7 @@ public final class BatchedNodeUpdater {
         @Nullable
         Throwable failure;
 
-        Pending(String verb, Edit edit, CasLoop.WriteIdentity identity, long deadlineNanos, boolean byUser) {
+        Pending(String verb, NodeUpdate.Change edit, NodeUpdate.WriteIdentity identity, long deadlineNanos, boolean byUser) {
             this.verb = verb;
             this.edit = edit;
             this.identity = identity;
@@ -107,8 +100,8 @@ public final class BatchedNodeUpdater {
         return path;
     }
 
-    /** Makes a change. The edit must run no code of the user. */
-    public CompletableFuture<Outcome> change(String verb, Edit edit, CasLoop.WriteIdentity identity, Duration timeout) {
+    /** Makes a change. The edit must run no code of the user. The call fails with what the edit throws. */
+    public CompletableFuture<Outcome> change(String verb, NodeUpdate.Change edit, NodeUpdate.WriteIdentity identity, Duration timeout) {
         return change(verb, edit, identity, timeout, false);
     }
 
@@ -116,8 +109,8 @@ public final class BatchedNodeUpdater {
      * Makes a change with a function of the user. It runs on a separate thread. If it blocks, the call still ends soon
      * after its timeout.
      */
-    public CompletableFuture<Outcome> changeByUser(String verb, Edit edit, Duration timeout) {
-        CompletableFuture<Outcome> result = change(verb, edit, CasLoop.WriteIdentity.AMBIGUOUS, timeout, true);
+    public CompletableFuture<Outcome> changeByUser(String verb, NodeUpdate.Change edit, Duration timeout) {
+        CompletableFuture<Outcome> result = change(verb, edit, NodeUpdate.WriteIdentity.AMBIGUOUS, timeout, true);
         RecipeUtils.onTimeout(
                 result,
                 timeout.plus(FUNCTION_MARGIN),
@@ -127,7 +120,7 @@ public final class BatchedNodeUpdater {
     }
 
     private CompletableFuture<Outcome> change(
-            String verb, Edit edit, CasLoop.WriteIdentity identity, Duration timeout, boolean byUser) {
+            String verb, NodeUpdate.Change edit, NodeUpdate.WriteIdentity identity, Duration timeout, boolean byUser) {
         Pending pending = new Pending(
                 verb,
                 edit,
@@ -141,7 +134,7 @@ public final class BatchedNodeUpdater {
                 arm(pending.deadlineNanos);
             }
             if (!busy && first != null) {
-                // A call without company has no timer, because its runner ends it.
+                // A call without company has no timer, because its update ends it.
                 arm(first.deadlineNanos);
             }
         }
@@ -163,7 +156,7 @@ public final class BatchedNodeUpdater {
     }
 
     /**
-     * Ends the calls whose deadline has passed. If all calls of a write have the same deadline, their runner ends them,
+     * Ends the calls whose deadline has passed. If all calls of a write have the same deadline, their update ends them,
      * because it knows more about the outcome.
      */
     private void endLate() {
@@ -208,12 +201,10 @@ public final class BatchedNodeUpdater {
             cached = last;
         }
         Pending first = batch.get(0);
-        CasLoop loop = new CasLoop(snapshot -> applyAll(batch, snapshot), first.identity, cached);
-        Duration limit = Duration.ofNanos(limitNanos);
-        (first.byUser
-                        ? CasRunner.runUserFunctionsAsync(client, first.verb, path, loop, limit)
-                        : CasRunner.runAsync(client, first.verb, path, loop, limit))
-                .whenComplete((settled, error) -> ended(batch, settled, error));
+        SerialExecutor serial = first.byUser ? new SerialExecutor(RecipeTimer::background) : new SerialExecutor();
+        new NodeUpdate(client, first.verb, path, snapshot -> applyAll(batch, snapshot), first.identity, cached, serial)
+                .runAsync(Duration.ofNanos(limitNanos))
+                .whenComplete((result, error) -> ended(batch, result, error));
     }
 
     /** Takes the next calls that can share a write: after a lost reply, the same must be true of all of them. */
@@ -280,15 +271,15 @@ public final class BatchedNodeUpdater {
         return changed ? now.bytes() : null;
     }
 
-    private void ended(List<Pending> batch, NodeNotice.@Nullable Settled settled, @Nullable Throwable error) {
+    private void ended(List<Pending> batch, NodeUpdate.@Nullable Result result, @Nullable Throwable error) {
         synchronized (this) {
             busy = false;
             running = List.of();
             // Only the state after a write is certain to be current.
-            last = settled != null && settled.after().exists() ? settled.after() : null;
+            last = result != null && result.after().exists() ? result.after() : null;
         }
         for (Pending pending : batch) {
-            if (settled == null) {
+            if (result == null) {
                 pending.result.completeExceptionally(error);
             } else if (pending.failure != null) {
                 pending.result.completeExceptionally(pending.failure);
@@ -297,8 +288,8 @@ public final class BatchedNodeUpdater {
                 pending.result.complete(new Outcome(
                         pending.before,
                         after == null ? pending.before.bytes() : after,
-                        settled.after(),
-                        after != null && settled.written()));
+                        result.after(),
+                        after != null && result.written()));
             }
         }
         startNext();

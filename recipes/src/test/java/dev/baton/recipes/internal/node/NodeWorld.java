@@ -1,5 +1,11 @@
-package dev.baton.recipes.internal.statemachine;
+package dev.baton.recipes.internal.node;
 
+import dev.baton.recipes.internal.statemachine.TtlNodeMachine;
+import dev.baton.recipes.internal.statemachine.SessionEvents;
+import dev.baton.recipes.internal.statemachine.NodeSnapshot;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
+import dev.baton.recipes.internal.statemachine.NodeEvents;
+import dev.baton.recipes.internal.statemachine.NodeCommands;
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
 import dev.baton.wire.path.ZnodePath;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +27,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * A model of one node of an ensemble, and of the clients whose state machines use it, with random choices from a seed.
+ * A model of one node of an ensemble, and of the clients that use it, with random choices from a seed.
  * Each request waits at the server, and each reply on its way back, until a random move delivers it. Connections break
  * before or after the server executes a request. A client declares its session lost before the server ends it. Until
  * then, the server may still execute a request of the lost session.
@@ -132,35 +138,6 @@ final class NodeWorld {
         sides.add(side);
         side.session = ++lastSession;
         side.sessions.add(side.session);
-        return side;
-    }
-
-    Side add(NodeMachine machine) {
-        Side side = connect();
-        side.stepped = machine;
-        side.events = new SessionEvents() {
-            @Override
-            public void sessionUp(long sessionId) {
-                side.tell(new NodeInput.SessionUp(sessionId));
-            }
-
-            @Override
-            public void sessionDown() {
-                side.tell(new NodeInput.SessionDown());
-            }
-
-            @Override
-            public void sessionLost(long sessionId) {
-                side.tell(new NodeInput.SessionLost(sessionId));
-            }
-
-            @Override
-            public void clientClosed() {
-                side.tell(new NodeInput.ClientClosed());
-            }
-        };
-        side.events.sessionUp(side.session);
-        side.tell(new NodeInput.Start());
         return side;
     }
 
@@ -369,8 +346,6 @@ final class NodeWorld {
     final class Side implements NodeCommands {
         final int index;
         NodeEvents machine;
-        NodeMachine stepped;
-        final List<NodeNotice> notices = new ArrayList<>();
         SessionEvents events;
         Runnable watcher = () -> {};
         final Deque<Request> requests = new ArrayDeque<>();
@@ -406,56 +381,6 @@ final class NodeWorld {
 
         boolean watches() {
             return watchedBy == session && session != 0;
-        }
-
-        void tell(NodeInput input) {
-            List<NodeOutput> out = new ArrayList<>();
-            stepped.step(input, out);
-            log(index + " " + input + " => " + out);
-            for (NodeOutput output : out) {
-                require(!finished, "command after the end: " + output);
-                if (output instanceof NodeOutput.Pause pause) {
-                    after(pause.attempt(), () -> tell(new NodeInput.PauseOver(pause.ticket())));
-                } else if (output instanceof NodeOutput.Notify notify) {
-                    notices.add(notify.notice());
-                } else if (output instanceof NodeOutput.Watch watch) {
-                    watcher = () -> tell(new NodeInput.Changed());
-                    send(
-                            watch.ticket(),
-                            Op.WATCH,
-                            bytes(""),
-                            -1,
-                            (path, node) -> tell(new NodeInput.Watching(watch.ticket())));
-                } else if (output instanceof NodeOutput.Read read) {
-                    send(
-                            read.ticket(),
-                            Op.READ,
-                            bytes(""),
-                            -1,
-                            (path, node) -> tell(new NodeInput.Seen(read.ticket(), node)));
-                } else if (output instanceof NodeOutput.Create create) {
-                    send(
-                            create.ticket(),
-                            Op.CREATE_PERSISTENT,
-                            create.data(),
-                            -1,
-                            (path, node) -> tell(new NodeInput.Done(create.ticket(), node)));
-                } else if (output instanceof NodeOutput.Write write) {
-                    send(
-                            write.ticket(),
-                            Op.WRITE,
-                            write.data(),
-                            write.version(),
-                            (path, node) -> tell(new NodeInput.Done(write.ticket(), node)));
-                } else {
-                    finished = true;
-                }
-            }
-        }
-
-        private void send(int ticket, Op op, byte[] data, int version, BiConsumer<String, NodeSnapshot> done) {
-            send(new Request(
-                    op, PATH, data, version, null, done, failure -> tell(new NodeInput.Failed(ticket, failure))));
         }
 
         /** Delivers an event, as a driver does: not after the end. */
@@ -623,6 +548,20 @@ final class NodeWorld {
                 return false;
             }
             return true;
+        }
+
+        /** Executes all requests that wait now, and then delivers all replies and events. */
+        void roundTrip() {
+            while (!requests.isEmpty()) {
+                answers.add(serve(this, session, requests.poll()));
+            }
+            deliverAll();
+        }
+
+        void deliverAll() {
+            while (!answers.isEmpty()) {
+                deliver(answers.poll());
+            }
         }
 
         private void deliver(Answer answer) {

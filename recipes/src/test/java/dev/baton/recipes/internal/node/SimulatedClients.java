@@ -1,0 +1,208 @@
+package dev.baton.recipes.internal.node;
+
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.mockStatic;
+import static org.mockito.Mockito.withSettings;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.CreateResult;
+import dev.baton.client.NodeChildren;
+import dev.baton.client.NodeData;
+import dev.baton.client.WriteOptions;
+import dev.baton.client.error.ErrorContext;
+import dev.baton.client.error.OutcomeUnknownException;
+import dev.baton.client.error.OverloadedException;
+import dev.baton.client.error.ServerErrorException;
+import dev.baton.client.event.ConnectionState;
+import dev.baton.client.event.ConnectionStateChange;
+import dev.baton.client.event.ConnectionStateListener;
+import dev.baton.client.event.ConnectionStateReason;
+import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.event.WatchedEvent;
+import dev.baton.client.event.Watcher;
+import dev.baton.client.internal.ClientHooks;
+import dev.baton.data.ErrorCode;
+import dev.baton.data.Stat;
+import dev.baton.data.WatchEventType;
+import dev.baton.recipes.internal.node.NodeWorld.Op;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
+import dev.baton.recipes.internal.statemachine.NodeSnapshot;
+import dev.baton.recipes.internal.statemachine.SessionEvents;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
+import java.util.function.Function;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.mockito.MockedStatic;
+import org.mockito.invocation.InvocationOnMock;
+
+/**
+ * Gives code that uses a {@link BatonClient} a side of a {@link NodeWorld}. The world decides when requests arrive and
+ * pauses end. A pause also ends after its cancellation. A timeout ends only if the test says so.
+ */
+final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
+    /** The attempt number of a pause after another client was faster. */
+    static final int CONTENTION = 0;
+
+    private static final ErrorContext CONTEXT = new ErrorContext("test", NodeWorld.PATH, 0);
+
+    private final ScheduledFuture<?> timer = mock(ScheduledFuture.class, withSettings().stubOnly());
+    private MockedStatic<?> hooks;
+    private MockedStatic<?> timers;
+
+    /** The client that the code under test has used last, and so the one that asks for a timer. */
+    private Client acting;
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        hooks = mockStatic(ClientHooks.class, withSettings().stubOnly().defaultAnswer(this::hook));
+        timers = mockStatic(RecipeTimer.class, withSettings().stubOnly().defaultAnswer(this::time));
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        timers.close();
+        hooks.close();
+    }
+
+    private Object hook(InvocationOnMock call) {
+        if (call.getMethod().getName().equals("onEventLoop")) {
+            return call.getArgument(0);
+        }
+        Client client = acting;
+        client.listener = call.getArgument(1);
+        return (ListenerRegistration) () -> client.side.finished();
+    }
+
+    private Object time(InvocationOnMock call) {
+        Client client = acting;
+        switch (call.getMethod().getName()) {
+            case "pauseNanos" -> {
+                return (long) call.<Integer>getArgument(0);
+            }
+            case "contentionNanos" -> {
+                return (long) CONTENTION;
+            }
+            case "afterNanos" -> client.side.after(call.<Long>getArgument(0).intValue(), () -> client.act(call.getArgument(1)));
+            default -> client.timeout = call.getArgument(1);
+        }
+        return timer;
+    }
+
+    /** Connects a client, and starts the code under test with it. Its side is finished when it removes its listener. */
+    <T> Started<T> start(NodeWorld world, Function<BatonClient, T> code) {
+        Client client = new Client(world.connect());
+        acting = client;
+        return new Started<>(client, client.side, code.apply(mock(BatonClient.class, withSettings().stubOnly().defaultAnswer(client::answer))));
+    }
+
+    record Started<T>(Client client, NodeWorld.Side side, T result) {}
+
+    final class Client implements SessionEvents {
+        final NodeWorld.Side side;
+        private ConnectionStateListener listener;
+        private Runnable timeout;
+        private boolean syncSent;
+
+        /** The watches that the code has not closed. */
+        int watches;
+
+        /** Runs after each request, before the code gets its future. */
+        Runnable whileSending = () -> {};
+
+        private Client(NodeWorld.Side side) {
+            this.side = side;
+            side.events = this;
+        }
+
+        void timeOut() {
+            side.tell("times out", () -> act(timeout));
+        }
+
+        private void act(Runnable event) {
+            acting = this;
+            event.run();
+        }
+
+        private Object answer(InvocationOnMock call) {
+            return switch (call.getMethod().getName()) {
+                case "state" -> ConnectionState.CONNECTED;
+                case "sessionId" -> side.session;
+                case "lastZxid" -> 0L;
+                case "syncAsync" -> {
+                    syncSent = true;
+                    yield CompletableFuture.completedFuture(null);
+                }
+                case "getDataAsync" -> send(syncSent ? Op.SYNC_AND_READ : Op.READ, null, -1, node -> new NodeData(node.data(), statOf(node)));
+                case "getChildrenAsync" -> send(Op.LIST, null, -1, node -> new NodeChildren(node.children(), statOf(node)));
+                case "createAsync" -> send(Op.CREATE_PERSISTENT, call.getArgument(1), -1, node -> new CreateResult(NodeWorld.PATH, statOf(node)));
+                case "setDataAsync" -> send(Op.WRITE, call.getArgument(1), call.<WriteOptions>getArgument(2).version(), SimulatedClients::statOf);
+                case "addWatchAsync" -> {
+                    Watcher watcher = call.getArgument(2);
+                    side.watcher = () -> act(() -> watcher.onEvent(new WatchedEvent(WatchEventType.NODE_DATA_CHANGED, NodeWorld.PATH, 0)));
+                    yield send(Op.WATCH, null, -1, node -> {
+                        watches++;
+                        return (ListenerRegistration) () -> watches--;
+                    });
+                }
+                default -> throw new UnsupportedOperationException(call.toString());
+            };
+        }
+
+        private CompletableFuture<Object> send(Op op, byte[] data, int version, Function<NodeSnapshot, Object> reply) {
+            syncSent = false;
+            CompletableFuture<Object> future = new CompletableFuture<>();
+            side.send(new NodeWorld.Request(
+                    op, NodeWorld.PATH, data == null ? new byte[0] : data, version, null,
+                    (path, node) -> act(() -> {
+                        if (node.exists() || op == Op.WATCH) {
+                            future.complete(reply.apply(node));
+                        } else {
+                            future.completeExceptionally(ServerErrorException.of(ErrorCode.NO_NODE, CONTEXT));
+                        }
+                    }),
+                    failure -> act(() -> future.completeExceptionally(errorOf(failure)))));
+            whileSending.run();
+            return future;
+        }
+
+        @Override
+        public void sessionUp(long sessionId) {
+            change(ConnectionState.CONNECTED, 0, sessionId);
+        }
+
+        @Override
+        public void sessionDown() {
+            change(ConnectionState.SUSPENDED, side.session, side.session);
+        }
+
+        @Override
+        public void sessionLost(long sessionId) {
+            change(ConnectionState.LOST, sessionId, 0);
+        }
+
+        @Override
+        public void clientClosed() {
+            change(ConnectionState.CLOSED, side.session, 0);
+        }
+
+        private void change(ConnectionState state, long before, long after) {
+            act(() -> listener.onStateChange(new ConnectionStateChange(
+                    ConnectionState.CONNECTING, state, ConnectionStateReason.CLOSED_BY_OWNER, "", before, after)));
+        }
+    }
+
+    private static Stat statOf(NodeSnapshot node) {
+        return new Stat(node.czxid(), node.mzxid(), 0, 0, node.version(), 0, 0, node.owner(), 0, 0, 0);
+    }
+
+    private static Throwable errorOf(NodeFailure failure) {
+        return switch (failure) {
+            case OUTCOME_UNKNOWN -> new OutcomeUnknownException(CONTEXT, "the connection broke");
+            case TRANSIENT -> new OverloadedException(CONTEXT, 1);
+            case CONFLICT -> ServerErrorException.of(ErrorCode.BAD_VERSION, CONTEXT);
+            case REFUSED -> ServerErrorException.of(ErrorCode.NO_AUTH, CONTEXT);
+        };
+    }
+}
