@@ -5,6 +5,7 @@
  *   <li>{@link dev.baton.server.BatonServer} is one running server.
  *   <li>{@link dev.baton.server.ServerOptions} holds its settings, and {@link dev.baton.server.OptionTable} lists all
  *       options.
+ *   <li>{@link dev.baton.server.ensemble.EnsembleConfig} lists the members, if the server is one of an ensemble.
  * </ul>
  *
  * <p>This package reads no configuration files and no system properties; {@code dev.baton.server.config} does. Several

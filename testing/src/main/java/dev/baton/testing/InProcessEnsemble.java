@@ -2,12 +2,12 @@ package dev.baton.testing;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.server.BatonServer;
-import dev.baton.server.MemberConfig;
-import dev.baton.server.Members;
 import dev.baton.server.OptionTable;
 import dev.baton.server.PortReservation;
 import dev.baton.server.ServerOptions;
 import dev.baton.server.ServerStatus;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -112,7 +112,7 @@ public final class InProcessEnsemble implements AutoCloseable {
                     + " members");
         }
         List<PortReservation> ports = new ArrayList<>();
-        List<MemberConfig> members = new ArrayList<>();
+        List<EnsembleMember> members = new ArrayList<>();
         for (long id = 1; id <= voters + observers; id++) {
             int[] own = new int[3];
             for (int i = 0; i < own.length; i++) {
@@ -120,26 +120,26 @@ public final class InProcessEnsemble implements AutoCloseable {
                 ports.add(port);
                 own[i] = port.port();
             }
-            MemberConfig.Role role = id <= voters ? MemberConfig.Role.PARTICIPANT : MemberConfig.Role.OBSERVER;
-            members.add(MemberConfig.of(id, HOST, own[0], own[1]).withRole(role).withClientAddress(HOST, own[2]));
+            EnsembleMember member = EnsembleMember.of(id, HOST, own[0], own[1]).withClientAddress(HOST, own[2]);
+            members.add(id <= voters ? member : member.asObserver());
         }
         Path dir = TemporaryDirectory.create("baton-ensemble-");
         InProcessEnsemble ensemble = new InProcessEnsemble(dir, ports);
         Map<Integer, ServerFaults> faultsByPort = new HashMap<>();
-        Members all = Members.of(members);
+        EnsembleConfig all = EnsembleConfig.of(members);
         String secret = UUID.randomUUID().toString();
-        for (MemberConfig member : members) {
+        for (EnsembleMember member : members) {
             ServerOptions common = settings.apply(defaults(secret));
-            ServerFaults faults = new ServerFaults(member.id(), faultsByPort);
+            ServerFaults faults = new ServerFaults(member.serverId(), faultsByPort);
             faultsByPort.put(member.quorumPort(), faults);
             faultsByPort.put(member.electionPort(), faults);
-            ensemble.faults.put(member.id(), faults);
+            ensemble.faults.put(member.serverId(), faults);
             ensemble.options.put(
-                    member.id(),
-                    common.withDataDir(dir.resolve(Long.toString(member.id())))
+                    member.serverId(),
+                    common.withDataDir(dir.resolve(Long.toString(member.serverId())))
                             .withClientPort(member.clientPort())
                             .with(OptionTable.CLIENT_PORT_ADDRESS, HOST)
-                            .withMembers(all, member.id()));
+                            .withEnsembleConfig(all, member.serverId()));
         }
         return ensemble;
     }
@@ -250,7 +250,7 @@ public final class InProcessEnsemble implements AutoCloseable {
     }
 
     private boolean leadsAllWithinReach(long leader, SortedMap<Long, ServerStatus> states) {
-        Set<Long> voters = options(leader).members().orElseThrow().voters();
+        Set<Long> voters = options(leader).ensembleConfig().orElseThrow().voters();
         int votes = 0;
         for (Map.Entry<Long, ServerStatus> entry : states.entrySet()) {
             long id = entry.getKey();

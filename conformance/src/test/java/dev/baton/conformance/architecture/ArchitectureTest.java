@@ -6,6 +6,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.baton.server.ensemble.EnsembleConfig;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
@@ -97,6 +98,23 @@ class ArchitectureTest {
         assertThat(usersOf("dev.baton.server.file.LogTail")).containsExactly("LogFiles");
         assertThat(usersOf("dev.baton.server.tree.SnapshotParser"))
                 .containsExactly("QuorumConnection", "SnapshotReader");
+    }
+
+    /** All other code passes the value on. */
+    @Test
+    void theConfigurationIsParsedOnlyWhereTextEnters() {
+        assertThat(PRODUCT.get(EnsembleConfig.class)
+                        .getMethod("parse", String.class)
+                        .getAccessesToSelf())
+                .extracting(access -> access.getOriginOwner().getSimpleName())
+                .containsOnly(
+                        "ConfigFiles",
+                        "EnsembleFile",
+                        "Notification",
+                        "LogEntry",
+                        "ConfigZnode",
+                        "ReconfigParser",
+                        "Restore");
     }
 
     /** Returns the top-level classes of the server that call a class, in alphabetical order. */

@@ -3,14 +3,11 @@ package dev.baton.server.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.auth.Identities;
-import dev.baton.server.quorum.MajorityQuorum;
-import dev.baton.server.quorum.Membership;
+import dev.baton.server.ensemble.TestConfigs;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
 import dev.baton.server.zab.ZabConfig;
-import java.util.List;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Tests the queue of a learner, here with requests for sessions. */
@@ -28,10 +25,9 @@ class ProposerTest {
     private final Proposer proposer = new Proposer(context, null, new LocalSessions(context));
 
     private static ServerContext learner() {
-        Membership membership = new Membership(MajorityQuorum.of(List.of(1L, 2L, 3L)), new TreeSet<>(), 0, "version=0");
         ServerConfig config = TestServer.config()
                 .withLimits(new ServerLimits(8, 1_000, 2_000, 1, ROOM * REQUEST_BYTES, 8, 100))
-                .withEnsemble(ZabConfig.of(SELF, membership, TICK_MILLIS * TestServer.MILLI, 10, 5));
+                .withEnsemble(ZabConfig.of(SELF, TestConfigs.of(3, 0), TICK_MILLIS * TestServer.MILLI, 10, 5));
         return new ServerContext(config, RecoveredState.empty());
     }
 
