@@ -1,6 +1,5 @@
 package dev.baton.recipes.barrier;
 
-import dev.baton.recipes.internal.node.NodeWatch;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
@@ -11,6 +10,7 @@ import dev.baton.client.internal.ClientHooks;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
 import dev.baton.recipes.internal.node.Callbacks;
+import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -138,8 +138,7 @@ public final class DistributedBarrier {
     public CompletableFuture<Void> awaitAsync(Duration timeout) {
         RecipeUtils.positive(timeout);
         CompletableFuture<Void> result = new CompletableFuture<>();
-        var removal = NodeWatch.awaitAsync(
-                client, path, snapshot -> !snapshot.exists(), true);
+        var removal = NodeWatch.awaitAsync(client, path, snapshot -> !snapshot.exists(), true);
         RecipeUtils.forward(removal.thenApply(snapshot -> null), result);
         RecipeUtils.onTimeout(
                 result,

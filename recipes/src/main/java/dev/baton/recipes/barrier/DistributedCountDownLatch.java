@@ -1,9 +1,9 @@
 package dev.baton.recipes.barrier;
 
-import dev.baton.recipes.internal.node.NodeUpdate;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.internal.node.BatchedNodeUpdater;
+import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
@@ -169,8 +169,7 @@ public final class DistributedCountDownLatch {
     public CompletableFuture<Void> awaitAsync(Duration timeout) {
         RecipeUtils.positive(timeout);
         CompletableFuture<Void> result = new CompletableFuture<>();
-        var zero = NodeWatch.awaitAsync(
-                client(), updater.path(), DistributedCountDownLatch::isOpen, true);
+        var zero = NodeWatch.awaitAsync(client(), updater.path(), DistributedCountDownLatch::isOpen, true);
         RecipeUtils.forward(zero.thenApply(snapshot -> null), result);
         RecipeUtils.onTimeout(
                 result,

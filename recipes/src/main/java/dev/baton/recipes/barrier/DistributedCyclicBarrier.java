@@ -1,13 +1,13 @@
 package dev.baton.recipes.barrier;
 
-import dev.baton.recipes.internal.node.NodeWatch;
-import dev.baton.recipes.internal.node.NodeUpdate;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.node.Callbacks;
+import dev.baton.recipes.internal.node.NodeUpdate;
+import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
@@ -155,20 +155,21 @@ public final class DistributedCyclicBarrier {
                 return State.of(later).wasCounted(id, phase[0]);
             }
         };
-        NodeUpdate.runAsync(client, "arrive", path, arrival, NodeUpdate.WriteIdentity.DISTINCT, timeout).whenComplete((settled, error) -> {
-            Throwable cause = error == null ? null : RecipeUtils.unwrapped(error);
-            if (cause instanceof OutcomeUnknownException) {
-                removeArrival(id, phase[0], false, timeout, result);
-            } else if (cause instanceof DeadlineExceededException) {
-                result.completeExceptionally(
-                        timedOut(timeout, "this client could not arrive; " + RecipeUtils.describeState(client)));
-            } else if (cause != null) {
-                result.completeExceptionally(cause);
-            } else {
-                Duration left = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
-                awaitEnd(id, phase[0], left, timeout, result);
-            }
-        });
+        NodeUpdate.runAsync(client, "arrive", path, arrival, NodeUpdate.WriteIdentity.DISTINCT, timeout)
+                .whenComplete((settled, error) -> {
+                    Throwable cause = error == null ? null : RecipeUtils.unwrapped(error);
+                    if (cause instanceof OutcomeUnknownException) {
+                        removeArrival(id, phase[0], false, timeout, result);
+                    } else if (cause instanceof DeadlineExceededException) {
+                        result.completeExceptionally(timedOut(
+                                timeout, "this client could not arrive; " + RecipeUtils.describeState(client)));
+                    } else if (cause != null) {
+                        result.completeExceptionally(cause);
+                    } else {
+                        Duration left = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
+                        awaitEnd(id, phase[0], left, timeout, result);
+                    }
+                });
         return callbacks.result(result);
     }
 

@@ -1,6 +1,5 @@
 package dev.baton.recipes.barrier;
 
-import dev.baton.recipes.internal.node.NodeWatch;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeChildren;
@@ -8,6 +7,7 @@ import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.MaintainedNode;
+import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
@@ -282,12 +282,12 @@ public final class DoubleBarrierEntry implements AutoCloseable {
         }
         boolean first = others.stream().noneMatch(other -> other.compareTo(name) < 0);
         var waiting = NodeWatch.awaitChildrenAsync(client, path, snapshot -> {
- boolean complete = isComplete(snapshot, others, first);
- if (!complete) {
- cleanUpLater(snapshot, departure);
- }
- return complete;
- });
+            boolean complete = isComplete(snapshot, others, first);
+            if (!complete) {
+                cleanUpLater(snapshot, departure);
+            }
+            return complete;
+        });
         RecipeUtils.forward(waiting.thenApply(Remains::of), departure);
         departure.whenComplete((remains, error) -> waiting.cancel(false));
     }

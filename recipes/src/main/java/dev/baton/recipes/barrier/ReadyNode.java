@@ -1,6 +1,5 @@
 package dev.baton.recipes.barrier;
 
-import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.Transaction;
@@ -8,6 +7,7 @@ import dev.baton.client.error.BadVersionException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
 import dev.baton.data.CreateMode;
+import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
@@ -71,10 +71,7 @@ final class ReadyNode {
     /** Waits until the znode admits members that arrived up to a zxid. */
     CompletableFuture<NodeSnapshot> await(long zxid) {
         return NodeWatch.awaitAsync(
-                client,
-                path,
-                snapshot -> snapshot.exists() && admits(zxid, snapshot.data(), snapshot.czxid()),
-                false);
+                client, path, snapshot -> snapshot.exists() && admits(zxid, snapshot.data(), snapshot.czxid()), false);
     }
 
     /** Returns whether the znode exists and admits members that arrived up to a zxid. */

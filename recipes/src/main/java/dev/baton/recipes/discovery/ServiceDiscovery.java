@@ -1,6 +1,5 @@
 package dev.baton.recipes.discovery;
 
-import dev.baton.recipes.internal.node.NodeUpdate;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DeleteOptions;
@@ -8,6 +7,7 @@ import dev.baton.client.NodeData;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.node.Callbacks;
+import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package dev.baton.recipes.leader;
 
-import dev.baton.recipes.internal.node.NodeWatch;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.node.Callbacks;
+import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.OrderedNotifier;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
@@ -78,11 +78,13 @@ public final class LeaderView implements AutoCloseable {
     private CompletableFuture<Optional<Participant>> read() {
         return client.getChildrenAsync(path)
                 .thenCompose(children -> {
-                    CompletableFuture<Optional<LeaderMetadata>> published = children.stat().dataLength() == 0
-                            ? CompletableFuture.completedFuture(Optional.empty())
-                            : LeaderMetadata.read(client, path);
+                    CompletableFuture<Optional<LeaderMetadata>> published =
+                            children.stat().dataLength() == 0
+                                    ? CompletableFuture.completedFuture(Optional.empty())
+                                    : LeaderMetadata.read(client, path);
                     return readFirst(QueuePosition.inOrder(AdmissionRule.participants(children.names())))
-                            .thenCombine(published, (first, value) -> first.map(one -> LeaderMetadata.addTo(one, value)));
+                            .thenCombine(
+                                    published, (first, value) -> first.map(one -> LeaderMetadata.addTo(one, value)));
                 })
                 // There is no election, or the first znode was deleted after the list. The watch reports what follows.
                 .exceptionallyCompose(error -> RecipeUtils.unwrapped(error) instanceof NoNodeException

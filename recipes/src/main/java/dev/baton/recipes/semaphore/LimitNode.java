@@ -1,11 +1,11 @@
 package dev.baton.recipes.semaphore;
 
-import dev.baton.recipes.internal.statemachine.NodeSnapshot;
-import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.internal.node.NodeWatch;
+import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -100,7 +100,9 @@ final class LimitNode {
     /** Writes the limit, and creates the znode if it is missing. */
     CompletableFuture<Void> set(int newValue) {
         byte[] data = ByteBuffer.allocate(Integer.BYTES).putInt(newValue).array();
-        return client.createAsync(path, data, CreateOptions.DEFAULT.withParents().withOverwrite()).thenApply(written -> null);
+        return client.createAsync(
+                        path, data, CreateOptions.DEFAULT.withParents().withOverwrite())
+                .thenApply(written -> null);
     }
 
     @Override

@@ -61,7 +61,12 @@ public final class BatchedNodeUpdater {
         @Nullable
         Throwable failure;
 
-        Pending(String verb, NodeUpdate.Change edit, NodeUpdate.WriteIdentity identity, long deadlineNanos, boolean byUser) {
+        Pending(
+                String verb,
+                NodeUpdate.Change edit,
+                NodeUpdate.WriteIdentity identity,
+                long deadlineNanos,
+                boolean byUser) {
             this.verb = verb;
             this.edit = edit;
             this.identity = identity;
@@ -101,7 +106,8 @@ public final class BatchedNodeUpdater {
     }
 
     /** Makes a change. The edit must run no code of the user. The call fails with what the edit throws. */
-    public CompletableFuture<Outcome> change(String verb, NodeUpdate.Change edit, NodeUpdate.WriteIdentity identity, Duration timeout) {
+    public CompletableFuture<Outcome> change(
+            String verb, NodeUpdate.Change edit, NodeUpdate.WriteIdentity identity, Duration timeout) {
         return change(verb, edit, identity, timeout, false);
     }
 

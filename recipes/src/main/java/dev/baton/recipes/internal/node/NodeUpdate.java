@@ -96,7 +96,14 @@ public final class NodeUpdate extends SessionTask {
      * @param cached the last known state of the znode, which saves the first read; null if there is none
      * @param serial runs the change
      */
-    NodeUpdate(BatonClient client, String verb, String path, Change change, WriteIdentity identity, @Nullable NodeSnapshot cached, SerialExecutor serial) {
+    NodeUpdate(
+            BatonClient client,
+            String verb,
+            String path,
+            Change change,
+            WriteIdentity identity,
+            @Nullable NodeSnapshot cached,
+            SerialExecutor serial) {
         super(client, verb, path, serial);
         this.change = change;
         this.identity = identity;
@@ -123,7 +130,10 @@ public final class NodeUpdate extends SessionTask {
     /** Starts this update. Call it once. */
     CompletableFuture<Result> runAsync(Duration timeout) {
         begin();
-        RecipeUtils.onTimeout(result, timeout, () -> tell(() -> fail(RecipeUtils.deadlineExceeded(RecipeUtils.context(verb, path, client), client))));
+        RecipeUtils.onTimeout(
+                result,
+                timeout,
+                () -> tell(() -> fail(RecipeUtils.deadlineExceeded(RecipeUtils.context(verb, path, client), client))));
         result.whenComplete((value, error) -> {
             if (error instanceof CancellationException) {
                 tell(this::end);
@@ -205,7 +215,10 @@ public final class NodeUpdate extends SessionTask {
     private void write(Write write) {
         long sentNanos = System.nanoTime();
         CompletableFuture<Stat> request = write.over().exists()
-                ? client.setDataAsync(path, write.data(), WriteOptions.DEFAULT.withVersion(write.over().version()))
+                ? client.setDataAsync(
+                        path,
+                        write.data(),
+                        WriteOptions.DEFAULT.withVersion(write.over().version()))
                 : client.createAsync(path, write.data(), WITH_PARENTS).thenApply(CreateResult::stat);
         writing = true;
         onReply(request, stat -> succeed(NodeSnapshot.of(stat).withData(write.data()), true), error -> {

@@ -1,11 +1,5 @@
 package dev.baton.recipes.internal.node;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Supplier;
-import java.util.function.Predicate;
-import java.util.concurrent.atomic.AtomicLong;
-import dev.baton.data.AddWatchMode;
-import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
 import dev.baton.client.ReadOptions;
@@ -13,12 +7,18 @@ import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.data.AddWatchMode;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -69,7 +69,12 @@ public final class NodeWatch<T> extends SessionTask {
         boolean firstRead = true;
     }
 
-    private NodeWatch(BatonClient client, String path, Mode mode, Function<Boolean, CompletableFuture<T>> read, Predicate<T> condition) {
+    private NodeWatch(
+            BatonClient client,
+            String path,
+            Mode mode,
+            Function<Boolean, CompletableFuture<T>> read,
+            Predicate<T> condition) {
         super(client, "await", path, new SerialExecutor());
         this.mode = mode;
         this.read = read;
@@ -86,7 +91,8 @@ public final class NodeWatch<T> extends SessionTask {
      *
      * @param clientClosed runs after all other calls, if the client is closed before the registration
      */
-    public static ListenerRegistration start(BatonClient client, String path, Consumer<NodeSnapshot> listener, Runnable clientClosed) {
+    public static ListenerRegistration start(
+            BatonClient client, String path, Consumer<NodeSnapshot> listener, Runnable clientClosed) {
         BatonClient onLoop = ClientHooks.onEventLoop(client);
         AtomicLong lastZxid = new AtomicLong(Long.MIN_VALUE);
         Consumer<NodeSnapshot> ifChanged = snapshot -> {
@@ -104,12 +110,18 @@ public final class NodeWatch<T> extends SessionTask {
      *
      * @param read can send several requests, with the view of the client for the library
      */
-    public static <T> ListenerRegistration follow(BatonClient client, String path, Supplier<CompletableFuture<T>> read, Consumer<T> listener) {
+    public static <T> ListenerRegistration follow(
+            BatonClient client, String path, Supplier<CompletableFuture<T>> read, Consumer<T> listener) {
         return follow(client, path, Mode.FOLLOW_SEVERAL, read, listener, () -> {});
     }
 
     private static <T> ListenerRegistration follow(
-            BatonClient client, String path, Mode mode, Supplier<CompletableFuture<T>> read, Consumer<T> listener, Runnable clientClosed) {
+            BatonClient client,
+            String path,
+            Mode mode,
+            Supplier<CompletableFuture<T>> read,
+            Consumer<T> listener,
+            Runnable clientClosed) {
         Predicate<T> never = value -> {
             try {
                 listener.accept(value);
@@ -134,15 +146,19 @@ public final class NodeWatch<T> extends SessionTask {
      * @return completes with the state that met the condition. Fails if the client is closed or the server refuses the
      *     read. If the caller completes or cancels the future, the wait ends
      */
-    public static CompletableFuture<NodeSnapshot> awaitAsync(BatonClient client, String path, Predicate<NodeSnapshot> condition, boolean sync) {
+    public static CompletableFuture<NodeSnapshot> awaitAsync(
+            BatonClient client, String path, Predicate<NodeSnapshot> condition, boolean sync) {
         BatonClient onLoop = ClientHooks.onEventLoop(client);
-        return new NodeWatch<>(client, path, Mode.AWAIT, first -> readDataAsync(onLoop, path, sync && first), condition).run();
+        return new NodeWatch<>(client, path, Mode.AWAIT, first -> readDataAsync(onLoop, path, sync && first), condition)
+                .run();
     }
 
     /** Does the same for the children of a znode, without a sync. The condition gets each state, one at a time. */
-    public static CompletableFuture<NodeSnapshot> awaitChildrenAsync(BatonClient client, String path, Predicate<NodeSnapshot> condition) {
+    public static CompletableFuture<NodeSnapshot> awaitChildrenAsync(
+            BatonClient client, String path, Predicate<NodeSnapshot> condition) {
         BatonClient onLoop = ClientHooks.onEventLoop(client);
-        return new NodeWatch<>(client, path, Mode.AWAIT, first -> readChildrenAsync(onLoop, path, false), condition).run();
+        return new NodeWatch<>(client, path, Mode.AWAIT, first -> readChildrenAsync(onLoop, path, false), condition)
+                .run();
     }
 
     private CompletableFuture<T> run() {
@@ -181,7 +197,8 @@ public final class NodeWatch<T> extends SessionTask {
     private void watch(Requests sent) {
         sent.watchSent = true;
         // The event enters the queue twice. So it cannot overtake a reply that arrived while the read was sent.
-        var added = client.addWatchAsync(path, AddWatchMode.PERSISTENT, event -> serial.execute(() -> tell(this::changed)));
+        var added =
+                client.addWatchAsync(path, AddWatchMode.PERSISTENT, event -> serial.execute(() -> tell(this::changed)));
         onReply(added, watch -> sent.watching = true, error -> {
             sent.watchSent = false;
             failed(sent, error);
@@ -225,7 +242,10 @@ public final class NodeWatch<T> extends SessionTask {
             }
             if (!refusalLogged) {
                 refusalLogged = true;
-                LOG.warn("the server refuses to show an observed znode; the client tries again from time to time path={} reason={}", path, error.toString());
+                LOG.warn(
+                        "the server refuses to show an observed znode; the client tries again from time to time path={} reason={}",
+                        path,
+                        error.toString());
             }
         }
         readDue = true;

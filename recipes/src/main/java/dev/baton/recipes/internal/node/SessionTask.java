@@ -49,7 +49,8 @@ abstract class SessionTask implements SessionEvents {
 
     final void begin() {
         tell(() -> {
-            states = ClientHooks.addListener(client, change -> tell(() -> RecipeUtils.eventOf(change).accept(this)));
+            states = ClientHooks.addListener(
+                    client, change -> tell(() -> RecipeUtils.eventOf(change).accept(this)));
             RecipeUtils.firstEventOf(client).accept(this);
         });
     }

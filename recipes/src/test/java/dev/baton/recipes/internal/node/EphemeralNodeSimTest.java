@@ -3,12 +3,12 @@ package dev.baton.recipes.internal.node;
 import static dev.baton.recipes.internal.node.NodeWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.recipes.internal.node.NodeWorld.Op;
 import dev.baton.recipes.internal.statemachine.EphemeralNodeMachine;
-import dev.baton.recipes.internal.statemachine.NodeFailure;
-import dev.baton.recipes.internal.statemachine.NodeEvents;
 import dev.baton.recipes.internal.statemachine.NodeCommands;
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
-import dev.baton.recipes.internal.node.NodeWorld.Op;
+import dev.baton.recipes.internal.statemachine.NodeEvents;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 

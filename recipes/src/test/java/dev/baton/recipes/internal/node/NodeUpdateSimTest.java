@@ -3,21 +3,21 @@ package dev.baton.recipes.internal.node;
 import static dev.baton.recipes.internal.node.NodeWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.recipes.internal.statemachine.NodeSnapshot;
-import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.OutcomeUnknownException;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import dev.baton.recipes.internal.node.NodeWorld.Op;
-import dev.baton.recipes.internal.node.NodeUpdate.WriteIdentity;
 import dev.baton.recipes.internal.node.NodeUpdate.Result;
+import dev.baton.recipes.internal.node.NodeUpdate.WriteIdentity;
+import dev.baton.recipes.internal.node.NodeWorld.Op;
 import dev.baton.recipes.internal.node.SimulatedClients.Started;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
+import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** {@link NodeUpdate} reports the true outcome of each change, with random faults. */
 class NodeUpdateSimTest {
@@ -32,8 +32,12 @@ class NodeUpdateSimTest {
         FAILED
     }
 
-    private Started<CompletableFuture<Result>> start(NodeWorld world, NodeUpdate.Change change, WriteIdentity identity, NodeSnapshot cached) {
-        return clients.start(world, client -> new NodeUpdate(client, "test", NodeWorld.PATH, change, identity, cached, new SerialExecutor()).runAsync(Duration.ofSeconds(1)));
+    private Started<CompletableFuture<Result>> start(
+            NodeWorld world, NodeUpdate.Change change, WriteIdentity identity, NodeSnapshot cached) {
+        return clients.start(
+                world,
+                client -> new NodeUpdate(client, "test", NodeWorld.PATH, change, identity, cached, new SerialExecutor())
+                        .runAsync(Duration.ofSeconds(1)));
     }
 
     private static byte[] increment(NodeSnapshot present) {
@@ -84,7 +88,8 @@ class NodeUpdateSimTest {
             List<Started<CompletableFuture<Result>>> sides = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
                 String token = "<" + i + ">";
-                sides.add(start(world, 
+                sides.add(start(
+                        world,
                         snapshot -> bytes(new String(snapshot.bytes(), StandardCharsets.UTF_8) + token),
                         WriteIdentity.DISTINCT,
                         null));
@@ -136,7 +141,8 @@ class NodeUpdateSimTest {
         world.foreignWrite(bytes("1"));
         NodeSnapshot stale = world.node;
         world.foreignWrite(bytes("2"));
-        NodeWorld.Side side = start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS, stale).side();
+        NodeWorld.Side side = start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS, stale)
+                .side();
         assertThat(side.requests).extracting(NodeWorld.Request::op).containsExactly(Op.WRITE);
 
         side.roundTrip();

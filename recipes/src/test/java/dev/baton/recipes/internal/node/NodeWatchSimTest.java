@@ -3,20 +3,20 @@ package dev.baton.recipes.internal.node;
 import static dev.baton.recipes.internal.node.NodeWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.recipes.internal.statemachine.NodeSnapshot;
-import org.slf4j.LoggerFactory;
-import ch.qos.logback.core.read.ListAppender;
-import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.Logger;
-import dev.baton.client.error.NoAuthException;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.baton.client.error.ClientClosedException;
-import java.util.concurrent.CompletableFuture;
+import dev.baton.client.error.NoAuthException;
 import dev.baton.recipes.internal.node.NodeWorld.Op;
 import dev.baton.recipes.internal.node.SimulatedClients.Started;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.slf4j.LoggerFactory;
 
 /**
  * A {@link NodeWatch} ends when the condition is met, and never because of an event alone, with random faults.
@@ -28,7 +28,8 @@ class NodeWatchSimTest {
     final SimulatedClients clients = new SimulatedClients();
 
     private Started<CompletableFuture<NodeSnapshot>> untilGone(NodeWorld world) {
-        return clients.start(world, client -> NodeWatch.awaitAsync(client, NodeWorld.PATH, snapshot -> !snapshot.exists(), true));
+        return clients.start(
+                world, client -> NodeWatch.awaitAsync(client, NodeWorld.PATH, snapshot -> !snapshot.exists(), true));
     }
 
     @Test
@@ -59,7 +60,12 @@ class NodeWatchSimTest {
     void missesNoChange() {
         for (long seed = 0; seed < SEEDS; seed++) {
             NodeWorld world = new NodeWorld(seed);
-            var wait = clients.start(world, client -> NodeWatch.awaitChildrenAsync(client, NodeWorld.PATH, snapshot -> snapshot.children().size() >= 3));
+            var wait = clients.start(
+                    world,
+                    client -> NodeWatch.awaitChildrenAsync(
+                            client,
+                            NodeWorld.PATH,
+                            snapshot -> snapshot.children().size() >= 3));
             List<String> children = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
                 world.shake(world.random().nextInt(20));
@@ -107,8 +113,13 @@ class NodeWatchSimTest {
     void passesEachSnapshotToTheCondition() {
         NodeWorld world = new NodeWorld(1);
         List<List<String>> seen = new ArrayList<>();
-        var wait = clients.start(world, client -> NodeWatch.awaitChildrenAsync(
-                client, NodeWorld.PATH, snapshot -> seen.add(snapshot.children()) && snapshot.children().size() >= 2));
+        var wait = clients.start(
+                world,
+                client -> NodeWatch.awaitChildrenAsync(
+                        client,
+                        NodeWorld.PATH,
+                        snapshot -> seen.add(snapshot.children())
+                                && snapshot.children().size() >= 2));
         for (int i = 0; i < 4; i++) {
             world.foreignChildren(List.of("a", "b", "c").subList(0, i));
             world.settle();
@@ -130,7 +141,11 @@ class NodeWatchSimTest {
             }
             world.shake(world.random().nextInt(20));
             world.settle();
-            assertThat(zxids).as("seed " + seed).isSorted().doesNotHaveDuplicates().endsWith(world.node.mzxid());
+            assertThat(zxids)
+                    .as("seed " + seed)
+                    .isSorted()
+                    .doesNotHaveDuplicates()
+                    .endsWith(world.node.mzxid());
         }
     }
 
@@ -158,11 +173,16 @@ class NodeWatchSimTest {
         NodeWorld world = new NodeWorld(1);
         world.foreignWrite(bytes("old"));
         List<String> seen = new ArrayList<>();
-        NodeWorld.Side side = clients.start(world, client -> NodeWatch.follow(
-                client,
-                NodeWorld.PATH,
-                () -> client.getDataAsync(NodeWorld.PATH).thenCompose(first -> client.getChildrenAsync(NodeWorld.PATH).thenApply(second -> first.text())),
-                seen::add)).side();
+        NodeWorld.Side side = clients.start(
+                        world,
+                        client -> NodeWatch.follow(
+                                client,
+                                NodeWorld.PATH,
+                                () -> client.getDataAsync(NodeWorld.PATH)
+                                        .thenCompose(first -> client.getChildrenAsync(NodeWorld.PATH)
+                                                .thenApply(second -> first.text())),
+                                seen::add))
+                .side();
         side.roundTrip();
         world.foreignWrite(bytes("new"));
         world.settle();
@@ -180,7 +200,8 @@ class NodeWatchSimTest {
             NodeWorld world = new NodeWorld(1);
             world.declined = request -> request.op() == Op.READ;
             List<NodeSnapshot> seen = new ArrayList<>();
-            NodeWorld.Side side = clients.start(world, client -> NodeWatch.start(client, NodeWorld.PATH, seen::add)).side();
+            NodeWorld.Side side = clients.start(world, client -> NodeWatch.start(client, NodeWorld.PATH, seen::add))
+                    .side();
             for (int round = 0; round < 3; round++) {
                 side.roundTrip();
                 assertThat(log.list).hasSize(1);

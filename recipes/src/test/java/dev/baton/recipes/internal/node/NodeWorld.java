@@ -1,12 +1,12 @@
 package dev.baton.recipes.internal.node;
 
-import dev.baton.recipes.internal.statemachine.TtlNodeMachine;
-import dev.baton.recipes.internal.statemachine.SessionEvents;
-import dev.baton.recipes.internal.statemachine.NodeSnapshot;
-import dev.baton.recipes.internal.statemachine.NodeFailure;
-import dev.baton.recipes.internal.statemachine.NodeEvents;
 import dev.baton.recipes.internal.statemachine.NodeCommands;
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
+import dev.baton.recipes.internal.statemachine.NodeEvents;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
+import dev.baton.recipes.internal.statemachine.NodeSnapshot;
+import dev.baton.recipes.internal.statemachine.SessionEvents;
+import dev.baton.recipes.internal.statemachine.TtlNodeMachine;
 import dev.baton.wire.path.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;

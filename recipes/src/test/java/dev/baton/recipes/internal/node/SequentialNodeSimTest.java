@@ -4,9 +4,9 @@ import static dev.baton.recipes.internal.node.NodeWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.recipes.internal.statemachine.EphemeralNodeMachine;
-import dev.baton.recipes.internal.statemachine.NodeSnapshot;
-import dev.baton.recipes.internal.statemachine.NodeEvents;
 import dev.baton.recipes.internal.statemachine.NodeCommands;
+import dev.baton.recipes.internal.statemachine.NodeEvents;
+import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.util.UUID;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;

@@ -47,7 +47,8 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
 
     private static final ErrorContext CONTEXT = new ErrorContext("test", NodeWorld.PATH, 0);
 
-    private final ScheduledFuture<?> timer = mock(ScheduledFuture.class, withSettings().stubOnly());
+    private final ScheduledFuture<?> timer =
+            mock(ScheduledFuture.class, withSettings().stubOnly());
     private MockedStatic<?> hooks;
     private MockedStatic<?> timers;
 
@@ -55,7 +56,8 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
     private Client acting;
 
     @Override
-    public void beforeEach(ExtensionContext context) {
+    public void beforeEach(ExtensionContext context) throws ClassNotFoundException {
+        Class.forName(BatonClient.class.getName()); // installs the real hooks, which other tests need
         hooks = mockStatic(ClientHooks.class, withSettings().stubOnly().defaultAnswer(this::hook));
         timers = mockStatic(RecipeTimer.class, withSettings().stubOnly().defaultAnswer(this::time));
     }
@@ -84,7 +86,8 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
             case "contentionNanos" -> {
                 return (long) CONTENTION;
             }
-            case "afterNanos" -> client.side.after(call.<Long>getArgument(0).intValue(), () -> client.act(call.getArgument(1)));
+            case "afterNanos" ->
+                client.side.after(call.<Long>getArgument(0).intValue(), () -> client.act(call.getArgument(1)));
             default -> client.timeout = call.getArgument(1);
         }
         return timer;
@@ -94,7 +97,10 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
     <T> Started<T> start(NodeWorld world, Function<BatonClient, T> code) {
         Client client = new Client(world.connect());
         acting = client;
-        return new Started<>(client, client.side, code.apply(mock(BatonClient.class, withSettings().stubOnly().defaultAnswer(client::answer))));
+        return new Started<>(
+                client,
+                client.side,
+                code.apply(mock(BatonClient.class, withSettings().stubOnly().defaultAnswer(client::answer))));
     }
 
     record Started<T>(Client client, NodeWorld.Side side, T result) {}
@@ -134,13 +140,30 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
                     syncSent = true;
                     yield CompletableFuture.completedFuture(null);
                 }
-                case "getDataAsync" -> send(syncSent ? Op.SYNC_AND_READ : Op.READ, null, -1, node -> new NodeData(node.data(), statOf(node)));
-                case "getChildrenAsync" -> send(Op.LIST, null, -1, node -> new NodeChildren(node.children(), statOf(node)));
-                case "createAsync" -> send(Op.CREATE_PERSISTENT, call.getArgument(1), -1, node -> new CreateResult(NodeWorld.PATH, statOf(node)));
-                case "setDataAsync" -> send(Op.WRITE, call.getArgument(1), call.<WriteOptions>getArgument(2).version(), SimulatedClients::statOf);
+                case "getDataAsync" ->
+                    send(
+                            syncSent ? Op.SYNC_AND_READ : Op.READ,
+                            null,
+                            -1,
+                            node -> new NodeData(node.data(), statOf(node)));
+                case "getChildrenAsync" ->
+                    send(Op.LIST, null, -1, node -> new NodeChildren(node.children(), statOf(node)));
+                case "createAsync" ->
+                    send(
+                            Op.CREATE_PERSISTENT,
+                            call.getArgument(1),
+                            -1,
+                            node -> new CreateResult(NodeWorld.PATH, statOf(node)));
+                case "setDataAsync" ->
+                    send(
+                            Op.WRITE,
+                            call.getArgument(1),
+                            call.<WriteOptions>getArgument(2).version(),
+                            SimulatedClients::statOf);
                 case "addWatchAsync" -> {
                     Watcher watcher = call.getArgument(2);
-                    side.watcher = () -> act(() -> watcher.onEvent(new WatchedEvent(WatchEventType.NODE_DATA_CHANGED, NodeWorld.PATH, 0)));
+                    side.watcher = () -> act(() ->
+                            watcher.onEvent(new WatchedEvent(WatchEventType.NODE_DATA_CHANGED, NodeWorld.PATH, 0)));
                     yield send(Op.WATCH, null, -1, node -> {
                         watches++;
                         return (ListenerRegistration) () -> watches--;
@@ -154,7 +177,11 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
             syncSent = false;
             CompletableFuture<Object> future = new CompletableFuture<>();
             side.send(new NodeWorld.Request(
-                    op, NodeWorld.PATH, data == null ? new byte[0] : data, version, null,
+                    op,
+                    NodeWorld.PATH,
+                    data == null ? new byte[0] : data,
+                    version,
+                    null,
                     (path, node) -> act(() -> {
                         if (node.exists() || op == Op.WATCH) {
                             future.complete(reply.apply(node));
