@@ -5,7 +5,7 @@ import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.client.ClientAcceptor;
-import dev.baton.server.net.peer.PeerTransport;
+import dev.baton.server.net.peer.PeerNetwork;
 import dev.baton.server.zab.EnsembleConfigChange;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ final class AddressChangeHandler implements Consumer<EnsembleConfigChange> {
     private EnsembleMember own;
     private Endpoint forClients;
     private long version;
-    private @Nullable PeerTransport peers;
+    private @Nullable PeerNetwork peers;
 
     AddressChangeHandler(
             ServerOptions options, ServerEventLoop eventLoop, ClientAcceptor clients, EnsembleConfig started) {
@@ -41,9 +41,9 @@ final class AddressChangeHandler implements Consumer<EnsembleConfigChange> {
         this.version = started.version();
     }
 
-    /** Sets the transport whose ports can move. The caller does this before the first configuration arrives. */
-    void attach(PeerTransport transport) {
-        peers = transport;
+    /** Sets the network whose ports can move. The caller does this before the first configuration arrives. */
+    void attach(PeerNetwork network) {
+        peers = network;
     }
 
     @Override
@@ -68,19 +68,19 @@ final class AddressChangeHandler implements Consumer<EnsembleConfigChange> {
     }
 
     private void move(EnsembleMember before, Endpoint clientsBefore) {
-        PeerTransport transport = peers;
-        if (transport == null) {
+        PeerNetwork network = peers;
+        if (network == null) {
             return;
         }
         if (!own.sameAddress(before)) {
             LOG.info("binding the ports of a new address from={} to={}", before, own);
             Endpoint election = OptionMapper.peerEndpoint(options, own, own.electionPort());
             Endpoint quorum = OptionMapper.peerEndpoint(options, own, own.quorumPort());
-            eventLoop.executor().execute(() -> transport.move(election, quorum));
+            eventLoop.executor().execute(() -> network.move(election, quorum));
         }
         Endpoint where = forClients;
         if (!where.equals(clientsBefore)) {
-            eventLoop.executor().execute(() -> clients.move(where, transport.names()));
+            eventLoop.executor().execute(() -> clients.move(where, network.names()));
         }
     }
 }

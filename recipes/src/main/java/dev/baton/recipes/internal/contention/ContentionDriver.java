@@ -5,7 +5,6 @@ import dev.baton.client.CreateOptions;
 import dev.baton.client.CreateResult;
 import dev.baton.client.NodeChildren;
 import dev.baton.client.NodeData;
-import dev.baton.client.ReadOptions;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
@@ -318,7 +317,7 @@ public final class ContentionDriver {
         @Override
         public void watchChildren(int ticket) {
             Watch watch = new Watch(ContentionDriver.this, ticket, parent, WatcherType.CHILDREN);
-            var request = watch.setBy(client.getChildrenAsync(parent, ReadOptions.DEFAULT.withWatcher(watch)));
+            var request = watch.setBy(client.getChildrenAsync(parent, watch));
             onReply(ticket, request, children -> listed(ticket, children));
         }
 
@@ -331,11 +330,8 @@ public final class ContentionDriver {
             String path = ZnodePath.child(parent, name);
             Watch watch = new Watch(ContentionDriver.this, ticket, path, WatcherType.DATA);
             // getData instead of exists, which would leave a watch on a missing node
-            CompletableFuture<NodeData> request = RecipeUtils.afterSync(
-                    sync,
-                    client,
-                    parent,
-                    () -> watch.setBy(client.getDataAsync(path, ReadOptions.DEFAULT.withWatcher(watch))));
+            CompletableFuture<NodeData> request =
+                    RecipeUtils.afterSync(sync, client, parent, () -> watch.setBy(client.getDataAsync(path, watch)));
             request.whenComplete((node, error) -> tell(participant -> {
                 if (error == null) {
                     boolean revoked = ParticipantInspector.isAsked(node.data());

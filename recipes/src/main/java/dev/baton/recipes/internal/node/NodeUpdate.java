@@ -3,7 +3,6 @@ package dev.baton.recipes.internal.node;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.CreateResult;
-import dev.baton.client.WriteOptions;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.data.Stat;
@@ -218,7 +217,7 @@ public final class NodeUpdate extends SessionTask {
                 ? client.setDataAsync(
                         path,
                         write.data(),
-                        WriteOptions.DEFAULT.withVersion(write.over().version()))
+                        write.over().version())
                 : client.createAsync(path, write.data(), WITH_PARENTS).thenApply(CreateResult::stat);
         writing = true;
         onReply(request, stat -> succeed(NodeSnapshot.of(stat).withData(write.data()), true), error -> {

@@ -8,7 +8,6 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.CreateResult;
 import dev.baton.client.NodeChildren;
 import dev.baton.client.NodeData;
-import dev.baton.client.WriteOptions;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.error.OverloadedException;
@@ -158,7 +157,7 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
                     send(
                             Op.WRITE,
                             call.getArgument(1),
-                            call.<WriteOptions>getArgument(2).version(),
+                            call.<Integer>getArgument(2),
                             SimulatedClients::statOf);
                 case "addWatchAsync" -> {
                     Watcher watcher = call.getArgument(2);
