@@ -3,12 +3,12 @@ package dev.baton.recipes.atomic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.recipes.internal.node.BatchedNodeUpdater;
 import dev.baton.recipes.internal.node.SilentServer;
-import dev.baton.recipes.internal.statemachine.CasLoop;
 import dev.baton.recipes.node.NodeValue;
 import java.io.IOException;
 import java.time.Duration;
@@ -76,7 +76,7 @@ class LimitsTest {
     }
 
     private static CompletableFuture<?> change(BatchedNodeUpdater updater, Duration timeout) {
-        return updater.change("add", snapshot -> new byte[1], CasLoop.WriteIdentity.AMBIGUOUS, timeout);
+        return updater.change("add", snapshot -> new byte[1], NodeUpdate.WriteIdentity.AMBIGUOUS, timeout);
     }
 
     private static void assertLate(CompletableFuture<?> call) {
