@@ -1,12 +1,10 @@
 package dev.baton.recipes.config;
 
-import com.fasterxml.jackson.core.JsonFactory;
+import dev.baton.recipes.internal.node.Json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -16,15 +14,11 @@ import org.jspecify.annotations.Nullable;
  * {@code staged}. A reader that knows only versions sees the active version.
  */
 final class ConfigStateJson {
-    private static final JsonFactory FACTORY = new JsonFactory();
-
     private ConfigStateJson() {}
 
     static byte[] write(ConfigState state) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
         StagedVersion staged = state.staged();
-        try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
-            out.writeStartObject();
+        return Json.object(out -> {
             VersionJson.writeMembers(out, state.current());
             if (state.last() != state.current().number()) {
                 out.writeNumberField("last", state.last());
@@ -35,11 +29,7 @@ final class ConfigStateJson {
                 writeAudience(out, staged.audience());
                 out.writeEndObject();
             }
-            out.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // impossible: the generator writes to memory
-        }
-        return bytes.toByteArray();
+        });
     }
 
     private static void writeAudience(JsonGenerator out, Audience audience) throws IOException {
@@ -66,7 +56,7 @@ final class ConfigStateJson {
         if (json.length == 0) {
             return ConfigState.NONE;
         }
-        try (JsonParser in = FACTORY.createParser(json)) {
+        try (JsonParser in = Json.FACTORY.createParser(json)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("not a JSON object");
             }
@@ -129,18 +119,12 @@ final class ConfigStateJson {
     }
 
     static byte[] writeAcknowledgement(Acknowledgement acknowledgement) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(128);
-        try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
-            out.writeStartObject();
+        return Json.object(out -> {
             out.writeNumberField("number", acknowledgement.number());
             out.writeBooleanField("applied", acknowledgement.applied());
             out.writeStringField("message", acknowledgement.message());
             writeLabels(out, acknowledgement.instance().labels());
-            out.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // impossible: the generator writes to memory
-        }
-        return bytes.toByteArray();
+        });
     }
 
     /**
@@ -153,7 +137,7 @@ final class ConfigStateJson {
         boolean applied = false;
         String message = "";
         Set<String> labels = Set.of();
-        try (JsonParser in = FACTORY.createParser(json)) {
+        try (JsonParser in = Json.FACTORY.createParser(json)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("not a JSON object");
             }

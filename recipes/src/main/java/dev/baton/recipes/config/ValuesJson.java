@@ -1,13 +1,10 @@
 package dev.baton.recipes.config;
 
-import com.fasterxml.jackson.core.JsonFactory;
+import dev.baton.recipes.internal.node.Json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -18,23 +15,15 @@ import java.util.TreeMap;
  * like JSON gets quotes.
  */
 final class ValuesJson {
-    private static final JsonFactory FACTORY = new JsonFactory();
-
     private ValuesJson() {}
 
     static byte[] write(SortedMap<String, String> values) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-        try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
-            out.writeStartObject();
+        return Json.object(out -> {
             for (var entry : values.entrySet()) {
                 out.writeFieldName(entry.getKey());
                 writeValue(out, entry.getValue());
             }
-            out.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // impossible: the generator writes to memory
-        }
-        return bytes.toByteArray();
+        });
     }
 
     private static void writeValue(JsonGenerator out, String value) throws IOException {
@@ -49,7 +38,7 @@ final class ValuesJson {
         if (value.isEmpty() || "{[\"".indexOf(value.charAt(0)) < 0) {
             return false;
         }
-        try (JsonParser in = FACTORY.createParser(value)) {
+        try (JsonParser in = Json.FACTORY.createParser(value)) {
             in.nextToken();
             in.skipChildren();
             return in.nextToken() == null;
@@ -65,7 +54,7 @@ final class ValuesJson {
      */
     static SortedMap<String, String> read(byte[] json) {
         SortedMap<String, String> values = new TreeMap<>();
-        try (JsonParser in = FACTORY.createParser(json)) {
+        try (JsonParser in = Json.FACTORY.createParser(json)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
                 throw new IllegalArgumentException("a configuration must be a JSON object, with a member for each key");
             }
@@ -89,11 +78,7 @@ final class ValuesJson {
         if (!isJson(text)) {
             return text;
         }
-        StringWriter quoted = new StringWriter();
-        try (JsonGenerator out = FACTORY.createGenerator(quoted)) {
-            out.writeString(text);
-        }
-        return quoted.toString();
+        return Json.text(out -> out.writeString(text));
     }
 
     /** Returns the bytes of the structure unchanged, since a generator would round numbers. */

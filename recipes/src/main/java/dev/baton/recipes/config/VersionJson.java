@@ -1,31 +1,19 @@
 package dev.baton.recipes.config;
 
-import com.fasterxml.jackson.core.JsonFactory;
+import dev.baton.recipes.internal.node.Json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Reads and writes a {@link ConfigVersion} as JSON. */
 final class VersionJson {
-    private static final JsonFactory FACTORY = new JsonFactory();
-
     private VersionJson() {}
 
     static byte[] write(ConfigVersion version) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
-        try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
-            out.writeStartObject();
-            writeMembers(out, version);
-            out.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // impossible: the generator writes to memory
-        }
-        return bytes.toByteArray();
+        return Json.object(out -> writeMembers(out, version));
     }
 
     /**
@@ -37,7 +25,7 @@ final class VersionJson {
         if (json.length == 0) {
             return ConfigVersion.NONE;
         }
-        try (JsonParser in = FACTORY.createParser(json)) {
+        try (JsonParser in = Json.FACTORY.createParser(json)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("not a JSON object");
             }

@@ -1,14 +1,13 @@
 package dev.baton.recipes.discovery;
 
+import dev.baton.recipes.internal.node.Json;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import dev.baton.recipes.discovery.ServiceInstance.Draft;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -75,9 +74,7 @@ final class InstanceJson {
 
     static byte[] write(Entry entry) {
         ServiceInstance instance = entry.instance();
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-        try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
-            out.writeStartObject();
+        return Json.object(out -> {
             out.writeStringField("name", instance.name());
             out.writeStringField("id", instance.id());
             out.writeStringField("address", instance.address());
@@ -96,11 +93,7 @@ final class InstanceJson {
                 out.writeBooleanField("switchedOff", true);
             }
             out.writeEndObject();
-            out.writeEndObject();
-        } catch (IOException e) {
-            throw new IllegalArgumentException("payload or uriSpec is not JSON: " + e.getMessage(), e);
-        }
-        return bytes.toByteArray();
+        });
     }
 
     private static void writeNumber(JsonGenerator out, String name, @Nullable Integer value) throws IOException {
@@ -123,6 +116,8 @@ final class InstanceJson {
                 throw new IOException(name + " is empty");
             }
             out.copyCurrentStructure(in);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("payload or uriSpec is not JSON: " + e.getMessage(), e);
         }
     }
 
@@ -200,11 +195,7 @@ final class InstanceJson {
         if (value == JsonToken.VALUE_NULL) {
             return null;
         }
-        StringWriter text = new StringWriter();
-        try (JsonGenerator out = FACTORY.createGenerator(text)) {
-            out.copyCurrentStructure(in);
-        }
-        return text.toString();
+        return Json.text(out -> out.copyCurrentStructure(in));
     }
 
     private static ServiceType type(String name) {

@@ -1,12 +1,11 @@
 package dev.baton.recipes.discovery;
 
-import com.fasterxml.jackson.core.JsonFactory;
+import java.nio.charset.StandardCharsets;
+import dev.baton.recipes.internal.node.Json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -15,15 +14,11 @@ import org.jspecify.annotations.Nullable;
  * variables. In the text form, braces enclose the variables.
  */
 final class UriTemplate {
-    private static final JsonFactory FACTORY = new JsonFactory();
-
     private UriTemplate() {}
 
     /** Converts the text form of a template to JSON. */
     static String parse(String template) {
-        StringWriter json = new StringWriter();
-        try (JsonGenerator out = FACTORY.createGenerator(json)) {
-            out.writeStartObject();
+        byte[] json = Json.object(out -> {
             out.writeArrayFieldStart("parts");
             int at = 0;
             while (at < template.length()) {
@@ -38,11 +33,8 @@ final class UriTemplate {
                 at = variable ? end + 1 : end;
             }
             out.writeEndArray();
-            out.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // impossible: the generator writes to memory
-        }
-        return json.toString();
+        });
+        return new String(json, StandardCharsets.UTF_8);
     }
 
     private static void writePart(JsonGenerator out, String value, boolean variable) throws IOException {
@@ -59,7 +51,7 @@ final class UriTemplate {
      */
     static String expand(String json, ServiceInstance instance) {
         StringBuilder text = new StringBuilder();
-        try (JsonParser in = FACTORY.createParser(json)) {
+        try (JsonParser in = Json.FACTORY.createParser(json)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
                 throw new IllegalArgumentException("not a template: " + json);
             }

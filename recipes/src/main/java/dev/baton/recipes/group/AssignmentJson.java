@@ -1,33 +1,22 @@
 package dev.baton.recipes.group;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import dev.baton.recipes.internal.node.Json;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Reads and writes an assignment: one JSON object from partitions to member ids. */
 final class AssignmentJson {
-    private static final JsonFactory FACTORY = new JsonFactory();
-
     private AssignmentJson() {}
 
     static byte[] write(SortedMap<String, String> assignment) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
-        try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
-            out.writeStartObject();
+        return Json.object(out -> {
             for (var entry : assignment.entrySet()) {
                 out.writeStringField(entry.getKey(), entry.getValue());
             }
-            out.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // impossible: the generator writes to memory
-        }
-        return bytes.toByteArray();
+        });
     }
 
     /**
@@ -40,7 +29,7 @@ final class AssignmentJson {
         if (json.length == 0) {
             return assignment;
         }
-        try (JsonParser in = FACTORY.createParser(json)) {
+        try (JsonParser in = Json.FACTORY.createParser(json)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("not a JSON object");
             }

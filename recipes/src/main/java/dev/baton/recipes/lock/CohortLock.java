@@ -17,7 +17,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -190,7 +189,7 @@ public final class CohortLock implements FencedLock {
     private void acquired(@Nullable LockHandle handle, @Nullable Throwable error) {
         acquisition = null;
         if (handle == null) {
-            refusal = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+            refusal = RecipeUtils.unwrapped(error);
             machine.refused(outputs);
         } else {
             sharedHandle = handle;

@@ -1,28 +1,23 @@
 package dev.baton.recipes.scheduler;
 
-import com.fasterxml.jackson.core.JsonFactory;
+import dev.baton.recipes.internal.node.Json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.baton.recipes.internal.statemachine.JobMachine;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the state of a job as JSON. */
 final class JobJson {
-    private static final JsonFactory FACTORY = new JsonFactory();
     private static final int MESSAGE_CHARS_MAX = 500;
 
     private JobJson() {}
 
     static byte[] write(JobMachine.State state) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(1_024);
-        try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
-            out.writeStartObject();
+        return Json.object(out -> {
             out.writeNumberField("cursor", state.cursorMillis());
             JobMachine.Run running = state.running();
             if (running != null) {
@@ -34,11 +29,7 @@ final class JobJson {
                 write(out, run);
             }
             out.writeEndArray();
-            out.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // impossible: the generator writes to memory
-        }
-        return bytes.toByteArray();
+        });
     }
 
     private static void write(JsonGenerator out, JobMachine.Run run) throws IOException {
@@ -64,7 +55,7 @@ final class JobJson {
         long cursor = 0;
         JobMachine.Run running = null;
         List<JobMachine.Run> history = new ArrayList<>();
-        try (JsonParser in = FACTORY.createParser(json)) {
+        try (JsonParser in = Json.FACTORY.createParser(json)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("not a JSON object");
             }

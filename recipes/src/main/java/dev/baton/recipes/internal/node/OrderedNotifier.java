@@ -3,10 +3,7 @@ package dev.baton.recipes.internal.node;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,9 +20,7 @@ public final class OrderedNotifier<T> {
     private final List<Subscription<T>> subscriptions = new CopyOnWriteArrayList<>();
 
     /** Deliveries and new subscriptions, in order. */
-    private final Queue<Runnable> steps = new ConcurrentLinkedQueue<>();
-
-    private final AtomicInteger calls = new AtomicInteger();
+    private final SerialExecutor steps = new SerialExecutor();
 
     /** The latest event that was delivered; only the delivering thread uses it. */
     private @Nullable T last;
@@ -68,7 +63,7 @@ public final class OrderedNotifier<T> {
      */
     public ListenerRegistration subscribe(Consumer<? super T> listener, Runnable first) {
         Subscription<T> subscription = new Subscription<>(listener);
-        steps.add(() -> {
+        steps.enqueue(() -> {
             if (!subscription.closed) {
                 guarded(first, listener);
                 subscriptions.add(subscription);
@@ -85,21 +80,12 @@ public final class OrderedNotifier<T> {
 
     /** Adds an event to the queue. The caller must then call {@link #deliver()}, without holding a lock. */
     public void publish(T event) {
-        steps.add(() -> deliverEvent(event));
+        steps.enqueue(() -> deliverEvent(event));
     }
 
     /** Delivers what is in the queue, unless another thread is doing so. */
     public void deliver() {
-        if (calls.getAndIncrement() != 0) {
-            return;
-        }
-        int seen = 1;
-        do {
-            for (Runnable step = steps.poll(); step != null; step = steps.poll()) {
-                step.run();
-            }
-            seen = calls.addAndGet(-seen);
-        } while (seen != 0);
+        steps.drain();
     }
 
     private void deliverEvent(T event) {

@@ -1,0 +1,48 @@
+package dev.baton.recipes.internal.node;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+
+/** Writes JSON to memory, for the data of znodes. Each recipe defines its own format. */
+public final class Json {
+    /** The factory for parsers with the default limits. */
+    public static final JsonFactory FACTORY = new JsonFactory();
+
+    /** Writes a part of a document. */
+    @FunctionalInterface
+    public interface Content {
+        void writeTo(JsonGenerator out) throws IOException;
+    }
+
+    private Json() {}
+
+    /** Returns an object with these members, in UTF-8. */
+    public static byte[] object(Content members) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
+        try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
+            out.writeStartObject();
+            members.writeTo(out);
+            out.writeEndObject();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // impossible: the generator writes to memory
+        }
+        return bytes.toByteArray();
+    }
+
+    /**
+     * Returns one value as text.
+     *
+     * @throws IOException if the content throws it, for example because it copies from invalid input
+     */
+    public static String text(Content value) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = FACTORY.createGenerator(text)) {
+            value.writeTo(out);
+        }
+        return text.toString();
+    }
+}
