@@ -142,7 +142,10 @@ public final class DistributedCounter {
         byte[] data = format.encode(value);
         return updater.callbacks()
                 .unwrappedResult(updater.change(
-                                "set", snapshot -> data, NodeUpdate.WriteIdentity.REPEATABLE, client().operationTimeout())
+                                "set",
+                                snapshot -> data,
+                                NodeUpdate.WriteIdentity.REPEATABLE,
+                                client().operationTimeout())
                         .thenApply(outcome -> null));
     }
 

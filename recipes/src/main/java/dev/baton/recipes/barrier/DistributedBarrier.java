@@ -116,8 +116,7 @@ public final class DistributedBarrier {
     @CheckReturnValue
     public CompletableFuture<Boolean> awaitAsync(Duration timeout) {
         RecipeUtils.positive(timeout);
-        var removal = NodeWatch.awaitAsync(
-                client, path, snapshot -> !snapshot.exists(), true);
+        var removal = NodeWatch.awaitAsync(client, path, snapshot -> !snapshot.exists(), true);
         return callbacks.result(RecipeUtils.endsInTime(removal, timeout));
     }
 

@@ -161,8 +161,7 @@ public final class DistributedCyclicBarrier {
                     if (cause instanceof OutcomeUnknownException) {
                         removeArrival(id, phase[0], false, timeout, result);
                     } else if (cause instanceof DeadlineExceededException) {
-                        result.completeExceptionally(timedOut(
-                                timeout, "this client could not arrive"));
+                        result.completeExceptionally(timedOut(timeout, "this client could not arrive"));
                     } else if (cause != null) {
                         result.completeExceptionally(cause);
                     } else {

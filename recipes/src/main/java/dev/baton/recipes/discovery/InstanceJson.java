@@ -1,12 +1,12 @@
 package dev.baton.recipes.discovery;
 
-import dev.baton.recipes.internal.node.Json;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import dev.baton.recipes.discovery.ServiceInstance.Draft;
+import dev.baton.recipes.internal.node.Json;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.function.Function;

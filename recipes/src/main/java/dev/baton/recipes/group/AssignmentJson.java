@@ -1,8 +1,8 @@
 package dev.baton.recipes.group;
 
-import dev.baton.recipes.internal.node.Json;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.baton.recipes.internal.node.Json;
 import java.io.IOException;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,9 +1,9 @@
 package dev.baton.recipes.scheduler;
 
-import dev.baton.recipes.internal.node.Json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.baton.recipes.internal.node.Json;
 import dev.baton.recipes.internal.statemachine.JobMachine;
 import java.io.IOException;
 import java.util.ArrayList;

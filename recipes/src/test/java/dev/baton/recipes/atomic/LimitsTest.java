@@ -3,11 +3,11 @@ package dev.baton.recipes.atomic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.recipes.internal.node.BatchedNodeUpdater;
+import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.SilentServer;
 import dev.baton.recipes.node.NodeValue;
 import java.io.IOException;

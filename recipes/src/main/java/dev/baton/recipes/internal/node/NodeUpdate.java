@@ -214,10 +214,7 @@ public final class NodeUpdate extends SessionTask {
     private void write(Write write) {
         long sentNanos = System.nanoTime();
         CompletableFuture<Stat> request = write.over().exists()
-                ? client.setDataAsync(
-                        path,
-                        write.data(),
-                        write.over().version())
+                ? client.setDataAsync(path, write.data(), write.over().version())
                 : client.createAsync(path, write.data(), WITH_PARENTS).thenApply(CreateResult::stat);
         writing = true;
         onReply(request, stat -> succeed(NodeSnapshot.of(stat).withData(write.data()), true), error -> {

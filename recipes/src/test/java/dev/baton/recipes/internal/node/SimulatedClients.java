@@ -154,11 +154,7 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
                             -1,
                             node -> new CreateResult(NodeWorld.PATH, statOf(node)));
                 case "setDataAsync" ->
-                    send(
-                            Op.WRITE,
-                            call.getArgument(1),
-                            call.<Integer>getArgument(2),
-                            SimulatedClients::statOf);
+                    send(Op.WRITE, call.getArgument(1), call.<Integer>getArgument(2), SimulatedClients::statOf);
                 case "addWatchAsync" -> {
                     Watcher watcher = call.getArgument(2);
                     side.watcher = () -> act(() ->
