@@ -6,9 +6,9 @@ import dev.baton.client.DataCodec;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.BatchedNodeUpdater;
+import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.CasLoop;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -123,7 +123,7 @@ public final class NodeValue<T> {
                 .unwrappedResult(updater.change(
                                 "set",
                                 snapshot -> data,
-                                CasLoop.WriteIdentity.REPEATABLE,
+                                NodeUpdate.WriteIdentity.REPEATABLE,
                                 updater.client().operationTimeout())
                         .thenApply(outcome -> null));
     }
@@ -167,7 +167,7 @@ public final class NodeValue<T> {
                 .unwrappedResult(updater.change(
                                 "compareAndSet",
                                 snapshot -> zxidOf(snapshot) == expected.zxid() ? data : null,
-                                CasLoop.WriteIdentity.AMBIGUOUS,
+                                NodeUpdate.WriteIdentity.AMBIGUOUS,
                                 updater.client().operationTimeout())
                         .thenApply(BatchedNodeUpdater.Outcome::written));
     }
