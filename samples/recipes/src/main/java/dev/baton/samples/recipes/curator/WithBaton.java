@@ -111,6 +111,9 @@ final class WithBaton {
         shop.prepare(barrier::remove);
         boolean open = barrier.await(Duration.ofMinutes(1));
         // end::barrier[]
+        if (!open) {
+            shop.log("the barrier is still set");
+        }
     }
 
     void doubleBarrier() throws InterruptedException {

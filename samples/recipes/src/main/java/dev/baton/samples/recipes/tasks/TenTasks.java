@@ -101,7 +101,9 @@ final class TenTasks {
         barrier.set(); // instances that start now wait below
         ledger.log("migrates the schema");
         barrier.remove();
-        boolean open = barrier.await(Duration.ofMinutes(5)); // true when the barrier is removed
+        if (barrier.await(Duration.ofMinutes(5))) { // true when the barrier is removed
+            ledger.log("the barrier is open");
+        }
         // end::taskBarrier[]
     }
 
