@@ -1,5 +1,6 @@
 package dev.baton.server.quorum;
 
+import java.util.Map;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -24,7 +25,7 @@ public record HierarchicalQuorum(SortedMap<Long, SortedMap<Long, Long>> groups) 
                     throw new IllegalArgumentException("voter " + sid + " is in two groups");
                 }
             }
-            anyWeight |= WeightedQuorum.sum(group.getValue()) > 0;
+            anyWeight |= sum(group.getValue()) > 0;
             copy.put(group.getKey(), Collections.unmodifiableSortedMap(new TreeMap<>(group.getValue())));
         }
         if (!anyWeight) {
@@ -56,14 +57,39 @@ public record HierarchicalQuorum(SortedMap<Long, SortedMap<Long, Long>> groups) 
         int counted = 0;
         int won = 0;
         for (SortedMap<Long, Long> group : groups.values()) {
-            if (WeightedQuorum.sum(group) == 0) {
+            if (sum(group) == 0) {
                 continue;
             }
             counted++;
-            if (WeightedQuorum.isMajority(group, agrees)) {
+            if (isMajority(group, agrees)) {
                 won++;
             }
         }
         return won > counted / 2;
+    }
+
+    /** Returns whether the voters that agree have more than half of the total weight. */
+    private static boolean isMajority(Map<Long, Long> weights, LongPredicate agrees) {
+        long agreed = 0;
+        long total = 0;
+        for (Map.Entry<Long, Long> voter : weights.entrySet()) {
+            total += voter.getValue();
+            if (agrees.test(voter.getKey())) {
+                agreed += voter.getValue();
+            }
+        }
+        return agreed > total / 2;
+    }
+
+    /** Returns the total weight. Rejects negative weights, and sums that do not fit into a {@code long}. */
+    private static long sum(Map<Long, Long> weights) {
+        long total = 0;
+        for (Map.Entry<Long, Long> voter : weights.entrySet()) {
+            if (voter.getValue() < 0) {
+                throw new IllegalArgumentException("voter " + voter.getKey() + " has weight " + voter.getValue());
+            }
+            total = Math.addExact(total, voter.getValue());
+        }
+        return total;
     }
 }

@@ -8,7 +8,7 @@ import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
 /** Decides which sets of voters are a quorum. Immutable. */
-public sealed interface QuorumVerifier permits MajorityQuorum, WeightedQuorum, HierarchicalQuorum, JointQuorum {
+public sealed interface QuorumVerifier permits MajorityQuorum, HierarchicalQuorum, JointQuorum {
     /** The result of {@link #highestBacked} if no quorum has reached any value. */
     long NOTHING = Long.MIN_VALUE;
 

@@ -91,7 +91,7 @@ class QuorumPropertyTest {
 
     @Test
     void aVoterOfWeightZeroTakesPartAndDecidesNothing() {
-        WeightedQuorum quorum = new WeightedQuorum(new TreeMap<>(Map.of(1L, 1L, 2L, 1L, 3L, 0L)));
+        QuorumVerifier quorum = oneGroup(new TreeMap<>(Map.of(1L, 1L, 2L, 1L, 3L, 0L)));
         assertThat(quorum.isVoter(3)).isTrue();
         assertThat(quorum.weight(3)).isZero();
         assertThat(quorum.isQuorum(sid -> sid != 2)).isFalse();
@@ -109,9 +109,9 @@ class QuorumPropertyTest {
     @Test
     void impossibleQuorumsAreRefused() {
         assertThatThrownBy(() -> MajorityQuorum.of(List.of())).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new WeightedQuorum(new TreeMap<>(Map.of(1L, 0L))))
+        assertThatThrownBy(() -> oneGroup(new TreeMap<>(Map.of(1L, 0L))))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new WeightedQuorum(new TreeMap<>(Map.of(1L, -1L, 2L, 1L))))
+        assertThatThrownBy(() -> oneGroup(new TreeMap<>(Map.of(1L, -1L, 2L, 1L))))
                 .isInstanceOf(IllegalArgumentException.class);
         SortedMap<Long, SortedMap<Long, Long>> twice = new TreeMap<>();
         twice.put(1L, new TreeMap<>(Map.of(1L, 1L)));
@@ -160,11 +160,8 @@ class QuorumPropertyTest {
         double total = 0;
         double got = 0;
         for (long sid : verifier.voters()) {
-            double weight = verifier instanceof WeightedQuorum weighted
-                    ? weighted.weights().get(sid)
-                    : 1;
-            total += weight;
-            got += agrees.test(sid) ? weight : 0;
+            total++;
+            got += agrees.test(sid) ? 1 : 0;
         }
         return got > total / 2;
     }
@@ -189,7 +186,11 @@ class QuorumPropertyTest {
     private static QuorumVerifier weighted(Random random) {
         SortedMap<Long, Long> weights = randomVoters(random);
         weights.put(weights.firstKey(), 1L + random.nextInt(4));
-        return new WeightedQuorum(weights);
+        return oneGroup(weights);
+    }
+
+    private static QuorumVerifier oneGroup(SortedMap<Long, Long> weights) {
+        return new HierarchicalQuorum(new TreeMap<>(Map.of(1L, weights)));
     }
 
     private static QuorumVerifier hierarchical(Random random) {
