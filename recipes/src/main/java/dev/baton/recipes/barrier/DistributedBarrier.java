@@ -8,9 +8,8 @@ import dev.baton.client.internal.ClientHooks;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
 import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.NodeConditionWaiter;
+import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.NodeOutput;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -117,8 +116,7 @@ public final class DistributedBarrier {
     @CheckReturnValue
     public CompletableFuture<Boolean> awaitAsync(Duration timeout) {
         RecipeUtils.positive(timeout);
-        var removal = NodeConditionWaiter.awaitAsync(
-                client, path, snapshot -> !snapshot.exists(), NodeOutput.Form.DATA, true);
+        var removal = NodeWatch.awaitAsync(client, path, snapshot -> !snapshot.exists(), true);
         return callbacks.result(RecipeUtils.endsInTime(removal, timeout));
     }
 

@@ -3,11 +3,9 @@ package dev.baton.recipes.barrier;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.internal.node.BatchedNodeUpdater;
-import dev.baton.recipes.internal.node.NodeConditionWaiter;
+import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.CasLoop;
-import dev.baton.recipes.internal.statemachine.NodeOutput;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.node.MalformedValueException;
 import java.nio.ByteBuffer;
@@ -86,7 +84,7 @@ public final class DistributedCountDownLatch {
                 .unwrappedResult(updater.change(
                                 "set count",
                                 snapshot -> data,
-                                CasLoop.WriteIdentity.REPEATABLE,
+                                NodeUpdate.WriteIdentity.REPEATABLE,
                                 client().operationTimeout())
                         .thenApply(outcome -> null));
     }
@@ -122,7 +120,7 @@ public final class DistributedCountDownLatch {
                 .unwrappedResult(updater.change(
                                 "count down",
                                 snapshot -> countedDown(snapshot, number),
-                                CasLoop.WriteIdentity.AMBIGUOUS,
+                                NodeUpdate.WriteIdentity.AMBIGUOUS,
                                 client().operationTimeout())
                         .thenApply(outcome -> ByteBuffer.wrap(outcome.after()).getLong()));
     }
@@ -170,7 +168,7 @@ public final class DistributedCountDownLatch {
     @CheckReturnValue
     public CompletableFuture<Boolean> awaitAsync(Duration timeout) {
         RecipeUtils.positive(timeout);
-        var zero = NodeConditionWaiter.awaitAsync(client(), updater.path(), this::isOpen, NodeOutput.Form.DATA, true);
+        var zero = NodeWatch.awaitAsync(client(), updater.path(), this::isOpen, true);
         return updater.callbacks().result(RecipeUtils.endsInTime(zero, timeout));
     }
 
