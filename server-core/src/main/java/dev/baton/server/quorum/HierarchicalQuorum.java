@@ -1,7 +1,7 @@
 package dev.baton.server.quorum;
 
-import java.util.Map;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;

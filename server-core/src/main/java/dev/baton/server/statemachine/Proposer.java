@@ -150,7 +150,7 @@ final class Proposer {
                 return false;
             }
         }
-        propose(connection, session, pending, request);
+        proposeOrForward(connection, session, pending, request);
         return true;
     }
 
@@ -169,7 +169,7 @@ final class Proposer {
                 || readBytesBefore + connection.channel.outboundBytes() <= context.limits.outboundBytesSoft();
     }
 
-    private void propose(
+    private void proposeOrForward(
             ClientConnection connection, Session<ClientConnection> session, QueuedRequest pending, OpRequest request) {
         context.counters.writeCount++;
         pending.proposed = true;

@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
  * The work that a turn leaves for the disk and for the connections to other members. The driver does it in the order of
  * the three lists, and then calls {@link #clear()}.
  *
- * <p>A message that promises something names a storage operation. It joins the commands when that operation is durable.
- * Other messages overtake it meanwhile. This is harmless: if the order of two messages to one peer matters, the core
- * never lets only the first one wait.
+ * <p>LEADERINFO, ACKEPOCH and the ACK of NEWLEADER promise an epoch, so each of them names a storage operation. It joins
+ * the commands when that operation is durable. The ACK of a proposal does not wait here, since a follower makes it only
+ * after the sync. Other messages overtake a waiting one. This is harmless: if the order of two messages to
+ * one peer matters, the core never lets only the first one wait.
  */
 public abstract class Ready {
     /** A message that waits until everything up to a token is durable. */

@@ -1,11 +1,11 @@
 package dev.baton.server.zab;
 
-/** One phase of a member: looking, following or leading. Only {@link ZabMachine} replaces it. */
+/** One role of a member: looking, following or leading. Only {@link ZabMachine} replaces it. */
 sealed interface RoleState permits LookingState, FollowingState, LeadingState {
-    /** Begins the phase. */
+    /** Begins the role. */
     void enter(long nowNanos);
 
-    /** Ends the phase. {@link ZabMachine} then closes the open quorum connections. */
+    /** Ends the role. {@link ZabMachine} then closes the open quorum connections. */
     void exit(TransitionReason reason);
 
     /** Handles a new quorum connection. {@link ZabContext#connectedPeers} already contains the peer. */

@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ZabMachine {
     private final ZabContext context;
-    private RoleState phase;
+    private RoleState role;
     private boolean progress;
     private long highestEpochSeen;
 
@@ -69,7 +69,7 @@ public final class ZabMachine {
      */
     public ZabMachine(ZabConfig config, PersistentZabState state, Ready ready) {
         context = new ZabContext(config, state, ready);
-        phase = config.isStandalone()
+        role = config.isStandalone()
                 ? new LeadingState(context, TransitionReason.START)
                 : new LookingState(context, TransitionReason.START);
         highestEpochSeen = state.currentEpoch();
@@ -86,23 +86,23 @@ public final class ZabMachine {
     public void start() {
         context.election.awaitVoters(now(), context.config.initLimitNanos());
         context.lists.reportForced(context, context.guard.found());
-        phase.enter(now());
+        role.enter(now());
         settle();
     }
 
     /** Returns the time at which this member needs {@link #deadline()}, or {@link Long#MAX_VALUE} for never. */
     public long nextDeadlineNanos() {
-        return phase instanceof LookingState
-                ? phase.deadlineNanos()
-                : Math.min(phase.deadlineNanos(), context.storageOverdueAt());
+        return role instanceof LookingState
+                ? role.deadlineNanos()
+                : Math.min(role.deadlineNanos(), context.storageOverdueAt());
     }
 
     /** Handles the time limits that have passed. */
     public void deadline() {
-        if (!(phase instanceof LookingState) && now() >= context.storageOverdueAt()) {
+        if (!(role instanceof LookingState) && now() >= context.storageOverdueAt()) {
             context.leave(TransitionReason.STORAGE_BEHIND);
         } else {
-            phase.onDeadline(now());
+            role.onDeadline(now());
         }
         settle();
     }
@@ -110,7 +110,7 @@ public final class ZabMachine {
     /** Continues after the storage has completed everything up to a token. */
     public void persisted(long token) {
         context.persisted(token);
-        phase.onPersisted(now());
+        role.onPersisted(now());
         settle();
     }
 
@@ -136,7 +136,7 @@ public final class ZabMachine {
         if (type == PeerConnectionType.ELECTION) {
             context.election.onReachable(now(), peer);
         } else if (context.connectedPeers.add(peer)) {
-            phase.onPeerUp(now(), peer);
+            role.onPeerUp(now(), peer);
         }
         settle();
     }
@@ -148,7 +148,7 @@ public final class ZabMachine {
         } else {
             context.ready.forget(peer);
             context.connectedPeers.remove(peer);
-            phase.onPeerDown(now(), peer);
+            role.onPeerDown(now(), peer);
         }
         settle();
     }
@@ -165,7 +165,7 @@ public final class ZabMachine {
         if (message instanceof PeerMessage.Election election) {
             onNotification(peer, election.notification(), now());
         } else if (context.connectedPeers.contains(peer)) {
-            forServer = phase.onMessage(now(), peer, message);
+            forServer = role.onMessage(now(), peer, message);
         }
         settle();
         return forServer;
@@ -185,13 +185,13 @@ public final class ZabMachine {
     /** Closes the quorum connection to a peer, and continues without it. */
     public void disconnect(long peer, TransitionReason reason) {
         context.disconnect(peer, reason);
-        phase.onPeerDown(now(), peer);
+        role.onPeerDown(now(), peer);
         settle();
     }
 
     /** Records whether many bytes wait for a learner's connection. While they do, the leader sends nothing more. */
     public void congested(long peer, boolean congested) {
-        if (phase instanceof LeadingState leading) {
+        if (role instanceof LeadingState leading) {
             leading.onCongestion(now(), peer, congested);
             settle();
         }
@@ -204,7 +204,7 @@ public final class ZabMachine {
      * @param ok false if the data are incomplete; the leader then closes the connection
      */
     public void transferEnded(long peer, long zxid, boolean ok) {
-        if (phase instanceof LeadingState leading) {
+        if (role instanceof LeadingState leading) {
             leading.onTransferEnded(now(), peer, zxid, ok);
             settle();
         }
@@ -212,14 +212,14 @@ public final class ZabMachine {
 
     /** Records that another part of the leader's snapshot has arrived, perhaps the last one. */
     public void snapshotProgress(long peer, boolean complete) {
-        if (phase instanceof FollowingState following) {
+        if (role instanceof FollowingState following) {
             following.onSnapshotProgress(now(), peer, complete);
         }
     }
 
     /** Installs the leader's snapshot, which the storage has received and checked. */
     public void snapshotReceived(long peer, long zxid) {
-        if (phase instanceof FollowingState following) {
+        if (role instanceof FollowingState following) {
             following.onSnapshotReceived(now(), peer, zxid);
             settle();
         }
@@ -235,30 +235,30 @@ public final class ZabMachine {
 
     /** Sends a message to the leader. Drops it unless this member serves as a learner. */
     public void forward(PeerMessage message) {
-        if (phase instanceof FollowingState following) {
+        if (role instanceof FollowingState following) {
             following.forward(message);
         }
     }
 
     /** Sends a message to a learner. Drops it unless this member leads that learner. */
     public void reply(long learner, PeerMessage message) {
-        if (phase instanceof LeadingState leading) {
+        if (role instanceof LeadingState leading) {
             leading.reply(learner, message);
         }
     }
 
     /** Records sessions whose clients this learner has heard. The leader receives them with the next reply to a ping. */
     public void touch(List<SessionTouch> sessions) {
-        if (phase instanceof FollowingState following) {
+        if (role instanceof FollowingState following) {
             following.touch(sessions);
         }
     }
 
     /** Begins the sync of a client. {@link #pollSync()} returns it, unless this member changes its role before. */
     public void sync(PeerMessage.Request request) {
-        if (phase instanceof LeadingState leading) {
+        if (role instanceof LeadingState leading) {
             leading.sync(now(), request);
-        } else if (phase instanceof FollowingState following) {
+        } else if (role instanceof FollowingState following) {
             following.sync(request);
         }
         settle();
@@ -339,7 +339,7 @@ public final class ZabMachine {
 
     /** Returns whether this member leads and accepts proposals. */
     public boolean isServingLeader() {
-        return phase instanceof LeadingState leading && leading.takesProposals();
+        return role instanceof LeadingState leading && leading.takesProposals();
     }
 
     /** Returns the zxid of the next proposal. It is valid only while {@link #isServingLeader()}. */
@@ -364,17 +364,17 @@ public final class ZabMachine {
 
     /** Returns the number of voters that are connected to this leader. */
     public int followerCount() {
-        return phase instanceof LeadingState leading ? leading.learners().count(true, false) : 0;
+        return role instanceof LeadingState leading ? leading.learners().count(true, false) : 0;
     }
 
     /** Returns the number of voters that this leader serves. */
     public int syncedFollowerCount() {
-        return phase instanceof LeadingState leading ? leading.learners().count(true, true) : 0;
+        return role instanceof LeadingState leading ? leading.learners().count(true, true) : 0;
     }
 
     /** Returns the number of other learners that are connected to this leader. */
     public int observerCount() {
-        return phase instanceof LeadingState leading ? leading.learners().count(false, false) : 0;
+        return role instanceof LeadingState leading ? leading.learners().count(false, false) : 0;
     }
 
     /**
@@ -382,12 +382,12 @@ public final class ZabMachine {
      * followers.
      */
     public int syncedCount(boolean observers) {
-        return phase instanceof LeadingState leading ? leading.learners().countNonVoters(observers) : 0;
+        return role instanceof LeadingState leading ? leading.learners().countNonVoters(observers) : 0;
     }
 
     /** Returns the learners that are connected to this leader, by their numbers. */
     public List<LearnerStatus> learners() {
-        return phase instanceof LeadingState leading
+        return role instanceof LeadingState leading
                 ? leading.learners().all().stream()
                         .map(learner -> learner.status(context.log.history(), now()))
                         .toList()
@@ -396,7 +396,7 @@ public final class ZabMachine {
 
     /** Returns the number of syncs that wait until a quorum confirms this leader. */
     public int pendingSyncCount() {
-        return phase instanceof LeadingState leading ? leading.pendingSyncCount() : 0;
+        return role instanceof LeadingState leading ? leading.pendingSyncCount() : 0;
     }
 
     /** Returns the configuration in force, as far as this member knows. */
@@ -411,12 +411,12 @@ public final class ZabMachine {
 
     /** Returns whether this leader serves a quorum of {@code next}. */
     public boolean isQuorumSynced(QuorumVerifier next) {
-        return phase instanceof LeadingState leading && leading.learners().isServedQuorum(next);
+        return role instanceof LeadingState leading && leading.learners().isServedQuorum(next);
     }
 
     /** Returns whether this leader is moving the leadership to another member. */
     public boolean isLeaderMoving() {
-        return phase instanceof LeadingState leading && leading.move().isRunning();
+        return role instanceof LeadingState leading && leading.move().isRunning();
     }
 
     /** Returns why this member cannot move the leadership to another one now, or null if it can. */
@@ -478,12 +478,12 @@ public final class ZabMachine {
                 context.currentEpoch() >= highestEpochSeen,
                 () -> "current epoch fell from " + highestEpochSeen + " to " + context.currentEpoch());
         highestEpochSeen = context.currentEpoch();
-        phase.verify();
+        role.verify();
     }
 
     @Override
     public String toString() {
-        return "member " + context.self() + " " + phase + " accepted=" + context.acceptedEpoch() + " current="
+        return "member " + context.self() + " " + role + " accepted=" + context.acceptedEpoch() + " current="
                 + context.currentEpoch() + " " + context.log;
     }
 
@@ -495,7 +495,7 @@ public final class ZabMachine {
 
     private LeadingState servingLeader() {
         InvariantViolationException.unless(isServingLeader(), () -> "this member is no serving leader");
-        return (LeadingState) phase;
+        return (LeadingState) role;
     }
 
     private void onNotification(long from, Notification notification, long now) {
@@ -507,7 +507,7 @@ public final class ZabMachine {
         }
         context.lists.compare(from, notification.config(), context.guard);
         hearOfConfiguration(context.lists.areByFiles() ? notification.inForce() : notification.config(), now);
-        ElectionResult held = phase instanceof LookingState ? context.election.result() : null;
+        ElectionResult held = role instanceof LookingState ? context.election.result() : null;
         if (held != null && held.leader() == from && notification.state() == PeerState.LOOKING) {
             // This member waited before it followed the leader again. Now that member does not lead any more.
             changeTo(new LookingState(context, TransitionReason.LEADER_LOST), now);
@@ -516,7 +516,7 @@ public final class ZabMachine {
         context.election.onNotification(now, from, notification);
         context.guard.onReport(from, notification);
         if (notification.state() == PeerState.LOOKING) {
-            phase.onLookingPeer(now, from);
+            role.onLookingPeer(now, from);
         }
     }
 
@@ -526,14 +526,14 @@ public final class ZabMachine {
      * order with everything else.
      */
     private void hearOfConfiguration(String text, long now) {
-        EnsembleConfig reported = phase instanceof LookingState ? context.parse(text) : null;
+        EnsembleConfig reported = role instanceof LookingState ? context.parse(text) : null;
         if (reported != null && context.activate(reported)) {
             changeTo(new LookingState(context, TransitionReason.RECONFIGURED), now);
         }
     }
 
     /**
-     * Ends an event: changes the phase until the present one continues. Several changes are possible: an election with only one member
+     * Ends an event: changes the role until the present one continues. Several changes are possible: an election with only one member
      * ends at once.
      */
     private void settle() {
@@ -545,13 +545,13 @@ public final class ZabMachine {
             TransitionReason reason = context.takeLeaving();
             if (reason != null) {
                 long successor = context.takeSuccessor();
-                phase.exit(reason);
+                role.exit(reason);
                 disconnectAll(reason);
                 changeTo(
                         successor == ZabContext.NOBODY ? new LookingState(context, reason) : under(successor, reason),
                         now);
                 changed = true;
-            } else if (phase instanceof LookingState) {
+            } else if (role instanceof LookingState) {
                 ElectionResult result = context.election.result();
                 if (result != null && now >= context.guard.refusedUntil(result.leader())) {
                     warnOfUnheard(result, now);
@@ -590,16 +590,16 @@ public final class ZabMachine {
 
     private RoleState under(long leader, TransitionReason reason) {
         TransitionReason entered = reason == TransitionReason.LEADER_MOVED ? reason : TransitionReason.ELECTED;
-        PeerState role;
+        PeerState state;
         if (leader == context.self()) {
-            role = PeerState.LEADING;
+            state = PeerState.LEADING;
         } else {
-            role = context.isObserver() ? PeerState.OBSERVING : PeerState.FOLLOWING;
+            state = context.isObserver() ? PeerState.OBSERVING : PeerState.FOLLOWING;
         }
-        Vote vote = context.election.adoptLeader(role, leader, context.log.last(), context.currentEpoch());
-        return role == PeerState.LEADING
+        Vote vote = context.election.adoptLeader(state, leader, context.log.last(), context.currentEpoch());
+        return state == PeerState.LEADING
                 ? new LeadingState(context, entered)
-                : new FollowingState(context, new ElectionResult(role, vote), entered);
+                : new FollowingState(context, new ElectionResult(state, vote), entered);
     }
 
     private RoleState chosen(ElectionResult result) {
@@ -611,7 +611,7 @@ public final class ZabMachine {
     }
 
     private void changeTo(RoleState next, long now) {
-        phase = next;
+        role = next;
         next.enter(now);
     }
 

@@ -109,8 +109,7 @@ class QuorumPropertyTest {
     @Test
     void impossibleQuorumsAreRefused() {
         assertThatThrownBy(() -> MajorityQuorum.of(List.of())).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> oneGroup(new TreeMap<>(Map.of(1L, 0L))))
-                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> oneGroup(new TreeMap<>(Map.of(1L, 0L)))).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> oneGroup(new TreeMap<>(Map.of(1L, -1L, 2L, 1L))))
                 .isInstanceOf(IllegalArgumentException.class);
         SortedMap<Long, SortedMap<Long, Long>> twice = new TreeMap<>();
