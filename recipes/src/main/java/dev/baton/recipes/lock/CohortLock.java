@@ -189,7 +189,7 @@ public final class CohortLock implements FencedLock {
     private void acquired(@Nullable LockHandle handle, @Nullable Throwable error) {
         acquisition = null;
         if (handle == null) {
-            refusal = RecipeUtils.unwrapped(error);
+            refusal = error == null ? null : RecipeUtils.unwrapped(error);
             machine.refused(outputs);
         } else {
             sharedHandle = handle;
