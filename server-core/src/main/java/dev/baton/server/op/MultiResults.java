@@ -1,11 +1,44 @@
 package dev.baton.server.op;
 
+import dev.baton.server.tree.ApplyResult;
+import dev.baton.server.txn.TxnType;
+import dev.baton.server.verify.Verify;
 import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.MultiResult;
+import dev.baton.wire.op.OpCode;
 
 /** Writes the frames of results in the reply to a multi, without intermediate objects. */
-final class MultiResults {
+public final class MultiResults {
     private MultiResults() {}
+
+    /** Writes the results of a multi that was applied. */
+    public static void write(ApplyResult result, WireWriter out) {
+        for (ApplyResult sub : result.results()) {
+            if (sub.type() == TxnType.ERROR) {
+                error(out, sub.err());
+                continue;
+            }
+            switch (sub.type()) {
+                case CREATE -> {
+                    success(out, OpCode.CREATE.code());
+                    out.writeString(Verify.notNull(sub.path(), "a create without a path"));
+                }
+                case CREATE2, CREATE_CONTAINER, CREATE_TTL -> {
+                    success(out, OpCode.CREATE2.code());
+                    out.writeString(Verify.notNull(sub.path(), "a create without a path"));
+                    Verify.notNull(sub.stat(), "a change without a stat").writeTo(out);
+                }
+                case SET_DATA -> {
+                    success(out, OpCode.SET_DATA.code());
+                    Verify.notNull(sub.stat(), "a change without a stat").writeTo(out);
+                }
+                case DELETE, CHECK -> success(out, sub.type().code());
+                case CREATE_SESSION, CLOSE_SESSION, SET_ACL, MULTI, RECONFIG, DELETE_CONTAINER, ERROR ->
+                    Verify.that(false, "an operation in a multi that cannot be there");
+            }
+        }
+        end(out);
+    }
 
     /** Writes the header that precedes the body of a result of this type. */
     static void success(WireWriter out, int type) {

@@ -1,13 +1,20 @@
 package dev.baton.server.prepare;
 
+import dev.baton.data.Acl;
 import dev.baton.data.ErrorCode;
+import dev.baton.data.Perms;
 import dev.baton.server.auth.AccessControl;
 import dev.baton.server.tree.DataTree;
+import dev.baton.server.tree.StoredStat;
+import dev.baton.server.tree.ZnodeLifetime;
+import dev.baton.server.txn.CheckVersionTxn;
 import dev.baton.server.txn.CloseSessionTxn;
 import dev.baton.server.txn.CreateSessionTxn;
 import dev.baton.server.txn.DeleteTxn;
 import dev.baton.server.txn.ErrorTxn;
 import dev.baton.server.txn.MultiTxn;
+import dev.baton.server.txn.SetAclTxn;
+import dev.baton.server.txn.SetDataTxn;
 import dev.baton.server.txn.SubTxn;
 import dev.baton.server.txn.Txn;
 import dev.baton.server.txn.TxnDigest;
@@ -23,8 +30,10 @@ import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.op.Reconfig;
 import dev.baton.wire.op.SetAcl;
 import dev.baton.wire.op.SetData;
+import dev.baton.wire.path.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +44,14 @@ import org.jspecify.annotations.Nullable;
  * @protocol client-wire.md#7-operation-semantics
  */
 public final class TxnPreparer {
+    private static final int ANY_VERSION = -1;
+    private static final Set<String> RESERVED = Set.of("/", "/zookeeper", "/zookeeper/quota", "/zookeeper/config");
+
     private final PrepareOptions options;
     private final PendingChanges pending;
+    private final AccessControl access;
+    private final QuotaChecker quotas;
     private final CreatePreparer creates;
-    private final ChangePreparer changes;
     private final ReconfigPreparer reconfigurations;
     private final BiConsumer<TxnContext, RuntimeException> onDefect;
 
@@ -55,9 +68,9 @@ public final class TxnPreparer {
             BiConsumer<TxnContext, RuntimeException> onDefect) {
         this.options = options;
         this.pending = new PendingChanges(tree, options.enforceQuota());
-        QuotaChecker quotas = new QuotaChecker(pending.quotas(), options.enforceQuota(), quotaListener);
+        this.access = access;
+        this.quotas = new QuotaChecker(pending.quotas(), options.enforceQuota(), quotaListener);
         this.creates = new CreatePreparer(pending, access, quotas, options.extendedTypes());
-        this.changes = new ChangePreparer(pending, access, quotas);
         this.reconfigurations = new ReconfigPreparer(pending, access, options, ensemble);
         this.onDefect = onDefect;
     }
@@ -103,7 +116,7 @@ public final class TxnPreparer {
     public PreparedTxn closeSession(TxnContext context) {
         List<String> paths = pending.ephemeralsOf(context.sessionId());
         for (String path : paths) {
-            changes.remove(path, context);
+            remove(path, context);
         }
         return seal(TxnType.CLOSE_SESSION, new CloseSessionTxn(paths), context);
     }
@@ -115,10 +128,10 @@ public final class TxnPreparer {
      * @return null if it is not due; then no zxid is used
      */
     public @Nullable PreparedTxn reap(String path, long neverUsedMillis, TxnContext context) {
-        if (!changes.isReapable(path, neverUsedMillis, context)) {
+        if (!isReapable(path, neverUsedMillis, context)) {
             return null;
         }
-        changes.remove(path, context);
+        remove(path, context);
         return seal(TxnType.DELETE_CONTAINER, new DeleteTxn(path), context);
     }
 
@@ -178,10 +191,10 @@ public final class TxnPreparer {
     private Txn single(OpRequest request, TxnContext context) {
         return switch (request.op()) {
             case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL -> creates.prepare((CreateRequest) request, context);
-            case DELETE -> changes.delete((Delete.Request) request, context);
-            case SET_DATA -> changes.setData((SetData.Request) request, context);
-            case SET_ACL -> changes.setAcl((SetAcl.Request) request, context);
-            case CHECK -> changes.check((Check.Request) request, context);
+            case DELETE -> delete((Delete.Request) request, context);
+            case SET_DATA -> setData((SetData.Request) request, context);
+            case SET_ACL -> setAcl((SetAcl.Request) request, context);
+            case CHECK -> check((Check.Request) request, context);
             case RECONFIG -> reconfigurations.prepare((Reconfig.Request) request, context);
             case EXISTS,
                     GET_DATA,
@@ -206,6 +219,136 @@ public final class TxnPreparer {
                     CREATE_SESSION,
                     CLOSE_SESSION -> throw new IllegalArgumentException(request.op() + " is not prepared here");
         };
+    }
+
+    // ---- changes of existing znodes; the order of the checks decides which error a client sees ----
+
+    private Txn delete(Delete.Request request, TxnContext context) {
+        String path = request.path();
+        if (path.indexOf('/') < 0 || path.indexOf('\0') >= 0 || RESERVED.contains(path)) {
+            return error(ErrorCode.BAD_ARGUMENTS);
+        }
+        PendingZnode parent = pending.find(ZnodePath.parentKey(path));
+        if (parent == null) {
+            return error(ErrorCode.NO_NODE);
+        }
+        if (!access.allows(parent.acl(), Perms.DELETE, context.who())) {
+            return error(ErrorCode.NO_AUTH);
+        }
+        PendingZnode node = pending.find(path);
+        if (node == null) {
+            return error(ErrorCode.NO_NODE);
+        }
+        if (!matches(request.version(), node.live().version())) {
+            return error(ErrorCode.BAD_VERSION);
+        }
+        if (node.childCount() > 0) {
+            return error(ErrorCode.NOT_EMPTY);
+        }
+        remove(path, context);
+        return new DeleteTxn(path);
+    }
+
+    private Txn setData(SetData.Request request, TxnContext context) {
+        String path = request.path();
+        if (!ZnodePath.isValid(path)) {
+            return error(ErrorCode.BAD_ARGUMENTS);
+        }
+        PendingZnode node = pending.find(path);
+        if (node == null) {
+            return error(ErrorCode.NO_NODE);
+        }
+        if (!access.allows(node.acl(), Perms.WRITE, context.who())) {
+            return error(ErrorCode.NO_AUTH);
+        }
+        byte[] data = request.data();
+        int moreBytes = (data == null ? 0 : data.length) - node.content().length();
+        if (quotas.refuses(path, 0, moreBytes)) {
+            return error(ErrorCode.QUOTA_EXCEEDED);
+        }
+        StoredStat stat = node.live();
+        if (!matches(request.version(), stat.version())) {
+            return error(ErrorCode.BAD_VERSION);
+        }
+        int version = stat.version() + 1;
+        StoredStat after = StatChanges.withData(stat, version, context.zxid(), context.wallMillis());
+        pending.setData(context.zxid(), node, after, data);
+        return new SetDataTxn(path, data, version);
+    }
+
+    private Txn setAcl(SetAcl.Request request, TxnContext context) {
+        String path = request.path();
+        if (!ZnodePath.isValid(path)) {
+            return error(ErrorCode.BAD_ARGUMENTS);
+        }
+        List<Acl> acl = access.normalize(request.acl(), context.who());
+        if (acl == null) {
+            return error(ErrorCode.INVALID_ACL);
+        }
+        PendingZnode node = pending.find(path);
+        if (node == null) {
+            return error(ErrorCode.NO_NODE);
+        }
+        if (!access.allows(node.acl(), Perms.ADMIN, context.who())) {
+            return error(ErrorCode.NO_AUTH);
+        }
+        int aversion = node.live().aversion();
+        if (!matches(request.version(), aversion)) {
+            return error(ErrorCode.BAD_VERSION);
+        }
+        pending.setAcl(context.zxid(), node, StatChanges.withAcl(node.live(), aversion + 1), acl);
+        return new SetAclTxn(path, acl, aversion + 1);
+    }
+
+    private Txn check(Check.Request request, TxnContext context) {
+        String path = request.path();
+        if (!ZnodePath.isValid(path)) {
+            return error(ErrorCode.BAD_ARGUMENTS);
+        }
+        PendingZnode node = pending.find(path);
+        if (node == null) {
+            return error(ErrorCode.NO_NODE);
+        }
+        if (!access.allows(node.acl(), Perms.READ, context.who())) {
+            return error(ErrorCode.NO_AUTH);
+        }
+        int version = node.live().version();
+        if (!matches(request.version(), version)) {
+            return error(ErrorCode.BAD_VERSION);
+        }
+        return new CheckVersionTxn(path, version + 1);
+    }
+
+    /** Returns whether the server must delete a container or TTL node. */
+    private boolean isReapable(String path, long neverUsedMillis, TxnContext context) {
+        PendingZnode node = pending.find(path);
+        if (node == null || node.childCount() > 0) {
+            return false;
+        }
+        StoredStat stat = node.live();
+        long idleMillis = context.wallMillis() - stat.mtime();
+        return switch (ZnodeLifetime.of(stat.ephemeralOwner())) {
+            case CONTAINER -> stat.cversion() > 0 || neverUsedMillis > 0 && idleMillis > neverUsedMillis;
+            case TTL -> idleMillis > ZnodeLifetime.ttlMillis(stat.ephemeralOwner());
+            case PERSISTENT, EPHEMERAL -> false;
+        };
+    }
+
+    /** Removes an existing znode without children and updates its parent. */
+    private void remove(String path, TxnContext context) {
+        pending.remove(context.zxid(), path);
+        PendingZnode parent = pending.find(ZnodePath.parentKey(path));
+        if (parent == null) {
+            throw new IllegalStateException("no parent: " + path);
+        }
+        StoredStat stat = parent.live();
+        long pzxid = Math.max(stat.pzxid(), context.zxid());
+        StoredStat after = StatChanges.withChildChange(stat, stat.cversion(), pzxid);
+        pending.update(context.zxid(), parent, after, parent.childCount() - 1);
+    }
+
+    private static boolean matches(int expected, int version) {
+        return expected == ANY_VERSION || expected == version;
     }
 
     static ErrorTxn error(ErrorCode code) {

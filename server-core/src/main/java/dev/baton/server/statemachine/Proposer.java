@@ -430,6 +430,7 @@ final class Proposer {
                 : (txn.cxid() & ~COUNTER_MASK) == prefix();
     }
 
+    /** Returns whether a forwarded write became a transaction. One that was in the log before the write left cannot be. */
     private static boolean isOrigin(PendingWrite write, TxnHeader txn) {
         return write.cxid() == txn.cxid() && write.sessionId() == txn.clientId() && write.zxid() < txn.zxid();
     }

@@ -2,12 +2,15 @@ package dev.baton.server.statemachine;
 
 import dev.baton.data.ErrorCode;
 import dev.baton.server.auth.Identities;
+import dev.baton.server.op.Handler;
 import dev.baton.server.op.Handlers;
+import dev.baton.server.op.MultiResults;
 import dev.baton.server.op.ReplyBuilder;
-import dev.baton.server.op.WriteReplies;
 import dev.baton.server.tree.ApplyResult;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.Znode;
+import dev.baton.server.txn.TxnType;
+import dev.baton.server.verify.Verify;
 import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpRequest;
@@ -56,11 +59,35 @@ final class ReplyWriter implements ClientConnection.EventWriter {
         finish(connection, request.op(), xid, zxid, err, sinceNanos);
     }
 
-    /** Replies to a write that was applied. */
+    /** Replies to a write that was applied. A failed multi has no error in the header, since its results contain it. */
     void write(ClientConnection connection, QueuedRequest request, OpCode op, ApplyResult result, long zxid) {
         reply.open(connection.channel.out(), request.xid, zxid);
-        int err = WriteReplies.write(op, result, op == OpCode.RECONFIG ? configuration() : null, reply);
-        finish(connection, op, request.xid, zxid, err, request.sinceNanos);
+        if (result.type() != TxnType.MULTI && !result.isOk()) {
+            finish(connection, op, request.xid, zxid, result.err(), request.sinceNanos);
+            return;
+        }
+        switch (result.type()) {
+            case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL -> {
+                reply.body().writeString(Verify.notNull(result.path(), "a create without a path"));
+                if (op != OpCode.CREATE) {
+                    writeStat(result);
+                }
+            }
+            case SET_DATA, SET_ACL -> writeStat(result);
+            case RECONFIG -> {
+                reply.body().writeBuffer(configuration());
+                writeStat(result);
+            }
+            case MULTI -> MultiResults.write(result, reply.body());
+            case DELETE, DELETE_CONTAINER, CHECK, CREATE_SESSION, CLOSE_SESSION, ERROR -> {
+                // These replies have only a header.
+            }
+        }
+        finish(connection, op, request.xid, zxid, Handler.OK, request.sinceNanos);
+    }
+
+    private void writeStat(ApplyResult result) {
+        Verify.notNull(result.stat(), "a change without a stat").writeTo(reply.body());
     }
 
     private byte @Nullable [] configuration() {

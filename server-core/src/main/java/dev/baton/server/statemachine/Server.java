@@ -254,7 +254,7 @@ public final class Server implements PeerListener {
                 zab.orderedTreeToken());
         zab.persisted(token);
         takeResults();
-        acknowledged(zab.self(), zab.persistedZxid());
+        measureAck(zab.self(), zab.persistedZxid());
         takeResultsAndResume();
     }
 
@@ -337,7 +337,7 @@ public final class Server implements PeerListener {
         }
         context.memberCounters.received(message, context.wallMillis);
         if (message instanceof PeerMessage.Ack ack) {
-            acknowledged(peer, ack.zxid());
+            measureAck(peer, ack.zxid());
         } else if (message instanceof PeerMessage.Ping && context.isServing() && !context.isLeading()) {
             zab.touch(service.sessionManager.takeTouches());
         }
@@ -371,7 +371,8 @@ public final class Server implements PeerListener {
         takeResults();
     }
 
-    private void acknowledged(long member, long zxid) {
+    /** Measures for operators how long a voter took. The core counts the quorum. */
+    private void measureAck(long member, long zxid) {
         if (context.mode == Mode.LEADER
                 && QuorumVerifier.of(zab.ensembleConfig()).weight(member) > 0) {
             context.memberCounters.acknowledged(member, zxid, context.nowNanos);

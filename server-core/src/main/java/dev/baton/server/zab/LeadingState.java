@@ -249,7 +249,7 @@ final class LeadingState implements RoleState {
         return Objects.requireNonNull(stream);
     }
 
-    /** Takes every step that has become possible. */
+    /** Takes every step that has become possible. This method commits, and then sends proposals and commits. */
     private void advance(long nowNanos) {
         if (phase == ZabPhase.DISCOVERY && epochDiscovery.isAgreed()) {
             beginSynchronization(nowNanos);

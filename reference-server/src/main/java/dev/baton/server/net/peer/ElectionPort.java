@@ -585,7 +585,7 @@ final class ElectionPort extends PeerPort {
             hasVoted = true;
             retryMillis = RETRY_MILLIS_MIN;
             network.heard(serverId, vote);
-            reportMessage(serverId, new PeerMessage.Election(vote));
+            network.report(server -> server.received(serverId, new PeerMessage.Election(vote)));
         }
     }
 }

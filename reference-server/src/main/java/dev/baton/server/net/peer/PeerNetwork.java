@@ -95,7 +95,7 @@ public final class PeerNetwork implements PeerConnections {
     /**
      * @param storage source of the log for learners, and target of received snapshots
      * @param snapshotBytesPending returns how many bytes of a received snapshot wait for the disk
-     * @param stateMachine receives the events, on the event loop
+     * @param stateMachine receives the events on the event loop: {@code ServerDriver.input}, which calls the {@code Server}
      * @param configWriter receives new configurations, on a separate thread
      */
     public PeerNetwork(

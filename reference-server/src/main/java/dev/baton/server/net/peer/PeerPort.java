@@ -5,7 +5,6 @@ import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.FrameBuffer;
 import dev.baton.server.net.ListeningSocket;
 import dev.baton.server.zab.PeerConnectionType;
-import dev.baton.server.zab.PeerMessage;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -100,19 +99,15 @@ abstract class PeerPort {
     // Events for the state machine
 
     final void reportUp(long peer) {
-        network.report(listener -> listener.peerUp(peer, type));
+        network.report(server -> server.peerUp(peer, type));
     }
 
     final void reportDown(long peer) {
-        network.report(listener -> listener.peerDown(peer, type));
+        network.report(server -> server.peerDown(peer, type));
     }
 
     final void reportUnreachable(long peer, String reason) {
-        network.report(listener -> listener.unreachable(peer, reason));
-    }
-
-    final void reportMessage(long peer, PeerMessage message) {
-        network.report(listener -> listener.received(peer, message));
+        network.report(server -> server.unreachable(peer, reason));
     }
 
     // Connections

@@ -166,7 +166,7 @@ final class QuorumPort extends PeerPort {
         connection.assignTo(learner);
         connections.put(learner, connection);
         reportUp(learner);
-        reportMessage(learner, info);
+        network.report(server -> server.received(learner, info));
     }
 
     // Sending
@@ -209,7 +209,7 @@ final class QuorumPort extends PeerPort {
         LogStreamer streamer =
                 new LogStreamer(storage, workers, connection, command.afterZxid(), command.upToZxid(), (zxid, ok) -> {
                     streamers.remove(connection);
-                    network.report(listener -> listener.logStreamed(connection.peer(), zxid, ok));
+                    network.report(server -> server.logStreamed(connection.peer(), zxid, ok));
                 });
         streamers.put(connection, streamer);
         streamer.next();
@@ -223,7 +223,7 @@ final class QuorumPort extends PeerPort {
             streamer.next();
         }
         if (isKnown(connection) && (full ? congested.add(connection) : congested.remove(connection))) {
-            laterIfKnown(connection, () -> network.report(listener -> listener.congested(connection.peer(), full)));
+            laterIfKnown(connection, () -> network.report(server -> server.congested(connection.peer(), full)));
         }
         connection.refuseIfStalledFor(network.settings().leaderConnectMillis());
     }
@@ -277,7 +277,8 @@ final class QuorumPort extends PeerPort {
                 // The other packets need no log line.
             }
         }
-        reportMessage(connection.peer(), message);
+        // The network calls ServerDriver.input with this function.
+        network.report(server -> server.received(connection.peer(), message));
         if (message instanceof PeerMessage.Snap snap && connection == toLeader) {
             snapshot = new IncomingSnapshot(connection, storage.receiveSnapshot(snap.zxid()));
         }
@@ -316,7 +317,7 @@ final class QuorumPort extends PeerPort {
                             frames.array(), frames.position(), frames.position() + frames.readable())
                     : QuorumFrames.INCOMPLETE;
             complete = signature != QuorumFrames.INCOMPLETE;
-            network.report(listener -> listener.snapshotProgress(connection.peer(), complete));
+            network.report(server -> server.snapshotProgress(connection.peer(), complete));
             if (!complete) {
                 waitForDisk();
             } else if (snapshot == this) {
@@ -344,7 +345,7 @@ final class QuorumPort extends PeerPort {
         PeerConnection connection = snapshot.connection;
         snapshot = null;
         if (ok) {
-            network.report(listener -> listener.snapshotReceived(connection.peer(), receiver.zxid()));
+            network.report(server -> server.snapshotReceived(connection.peer(), receiver.zxid()));
         } else {
             connection.refuse(PeerRefusalReason.BAD_SNAPSHOT, "0x" + Long.toHexString(receiver.zxid()));
         }
