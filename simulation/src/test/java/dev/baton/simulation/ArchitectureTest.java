@@ -1,11 +1,17 @@
 package dev.baton.simulation;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.io.File;
+import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,7 +27,6 @@ class ArchitectureTest {
     private static final String[] WORLDS = {
         "..simulation.context..",
         "..simulation.net..",
-        "..simulation.disk..",
         "..simulation.check..",
         "..simulation.client..",
         "..simulation.fault.."
@@ -34,7 +39,7 @@ class ArchitectureTest {
     private static final String[] RECIPES = {"..simulation.instrument..", "..simulation.recipe.."};
 
     /** The packages that run the production server, and give it a simulated event loop, clock, network and disk. */
-    private static final String[] SERVERS = {"..simulation.process..", "..simulation.socket.."};
+    private static final String[] SERVERS = {"..simulation.process..", "..simulation.socket..", "..simulation.disk.."};
 
     @Test
     void worldsUsePureCodeOnly() {
@@ -97,10 +102,12 @@ class ArchitectureTest {
                 .resideInAnyPackage(SERVERS)
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("java.nio.file..", "java.nio.channels..", "java.time..")
+                .resideInAnyPackage("java.time..")
                 .orShould()
                 .dependOnClassesThat()
-                .belongToAnyOf(java.util.Random.class)
+                .belongToAnyOf(java.util.Random.class, Files.class, File.class)
+                .orShould()
+                .callMethodWhere(target(name("open")).and(target(owner(resideInAPackage("java.nio.channels..")))))
                 .orShould()
                 .callMethod(Thread.class, "start")
                 .orShould()

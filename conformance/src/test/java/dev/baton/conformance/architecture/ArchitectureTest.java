@@ -2,10 +2,13 @@ package dev.baton.conformance.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
@@ -97,6 +100,21 @@ class ArchitectureTest {
         assertThat(usersOf("dev.baton.server.file.LogTail")).containsExactly("LogFiles");
         assertThat(usersOf("dev.baton.server.tree.SnapshotParser"))
                 .containsExactly("QuorumConnection", "SnapshotReader");
+    }
+
+    /**
+     * Checks that the storage leaves no file access out of the simulator. {@code FileStorage} reads facts for operators
+     * directly, and the simulator does not run the others.
+     */
+    @Test
+    void theStorageUsesFilesThroughTheOpener() {
+        assertThat(PRODUCT.getPackage("dev.baton.server.file").getClasses())
+                .filteredOn(type -> type.getMethodCallsFromSelf().stream()
+                        .anyMatch(call -> call.getTargetOwner().isEquivalentTo(Files.class)
+                                || call.getTargetOwner().isEquivalentTo(FileChannel.class)
+                                        && call.getName().equals("open")))
+                .extracting(JavaClass::getSimpleName)
+                .containsOnly("FileOpener", "DirLock", "FileStorage", "ConfigFiles", "ConfigText", "SessionSecret");
     }
 
     /** Returns the top-level classes of the server that call a class, in alphabetical order. */

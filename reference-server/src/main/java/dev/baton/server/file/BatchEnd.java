@@ -55,14 +55,19 @@ record BatchEnd(long unsyncedBytes, int blankSectors) {
         return bytes.getInt() == found.checksum() && bytes.get() == LAST_BYTE ? found : null;
     }
 
-    /** Removes all bytes after a position and marks the remaining ones as durable. */
+    /**
+     * Removes all bytes after a position durably, and marks the remaining ones as durable. The mark comes last: after a
+     * crash, a mark in front of the old records would look like damage.
+     */
     static void seal(FileChannel channel, long position) throws IOException {
+        channel.truncate(position);
+        channel.force(true);
         ByteBuffer mark = ByteBuffer.allocate(BYTES);
         new BatchEnd(0, 0).putInto(mark);
         mark.flip();
         while (mark.hasRemaining()) {
             channel.write(mark, position + mark.position());
         }
-        channel.truncate(position + BYTES);
+        channel.force(true);
     }
 }

@@ -2,15 +2,18 @@ package dev.baton.server.file;
 
 import dev.baton.server.storage.StorageException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The directories of a server and the names of the files in them. */
 final class DataDir {
@@ -20,17 +23,25 @@ final class DataDir {
     private static final String TMP_PREFIX = "baton-";
     private static final String INSTALL_PREFIX = "baton-install-snapshot.";
     private static final String INITIALIZE = "initialize";
+    private static final Pattern NUMBER = Pattern.compile("([0-9a-f]{1,16})(\\.gz|\\.snappy)?");
     private static final int HEX = 16;
 
     private final Path root;
     private final Path logRoot;
+    private final FileOpener files;
 
     /** A file with a zxid in its name. */
     record Numbered(Path path, long zxid) {}
 
-    DataDir(Path root, Path logRoot) {
+    DataDir(Path root, Path logRoot, FileOpener files) {
+        this.files = files;
         this.root = root;
         this.logRoot = logRoot;
+    }
+
+    /** Returns the file system that has the directories. */
+    FileOpener files() {
+        return files;
     }
 
     Path root() {
@@ -56,25 +67,7 @@ final class DataDir {
     /** Creates the missing directories. Only the owner can read them. */
     void create() throws IOException {
         for (Path dir : List.of(root, logRoot, snapshots(), logs())) {
-            if (!Files.isDirectory(dir)) {
-                if (isPosix(dir)) {
-                    Files.createDirectories(
-                            dir, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-                } else {
-                    Files.createDirectories(dir);
-                }
-            }
-        }
-    }
-
-    private static boolean isPosix(Path path) {
-        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
-    }
-
-    /** Removes all rights to a new file except those of its owner. */
-    static void restrict(Path file) throws IOException {
-        if (isPosix(file)) {
-            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+            files.createDirectories(dir);
         }
     }
 
@@ -96,29 +89,28 @@ final class DataDir {
 
     /** Returns the snapshots in descending order of their zxid. */
     List<Numbered> snapshotFiles() throws IOException {
-        List<Numbered> files = numbered(snapshots(), SNAPSHOT_PREFIX, true);
-        files.sort(Comparator.comparingLong(Numbered::zxid).reversed());
-        return files;
+        List<Numbered> found = numbered(snapshots(), SNAPSHOT_PREFIX, true);
+        found.sort(Comparator.comparingLong(Numbered::zxid).reversed());
+        return found;
     }
 
-    private static List<Numbered> numbered(Path dir, String prefix, boolean compressible) throws IOException {
-        List<Numbered> files = new ArrayList<>();
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(dir)) {
-            for (Path entry : entries) {
-                String name = String.valueOf(entry.getFileName());
-                if (name.startsWith(prefix) && Files.isRegularFile(entry)) {
-                    String number = name.substring(prefix.length());
-                    if (compressible) {
-                        number = number.replaceFirst("\\.(gz|snappy)$", "");
-                    }
-                    if (number.matches("[0-9a-f]{1,16}")) {
-                        files.add(new Numbered(entry, Long.parseUnsignedLong(number, HEX)));
-                    }
-                }
+    private List<Numbered> numbered(Path dir, String prefix, boolean compressible) throws IOException {
+        List<Numbered> found = new ArrayList<>();
+        for (Path entry : list(dir, prefix)) {
+            Matcher name = NUMBER.matcher(String.valueOf(entry.getFileName()).substring(prefix.length()));
+            if (name.matches() && (compressible || name.group(2) == null) && files.isFile(entry)) {
+                found.add(new Numbered(entry, Long.parseUnsignedLong(name.group(1), HEX)));
             }
         }
-        files.sort(Comparator.comparingLong(Numbered::zxid).thenComparing(Numbered::path));
-        return files;
+        found.sort(Comparator.comparingLong(Numbered::zxid).thenComparing(Numbered::path));
+        return found;
+    }
+
+    /** Returns the files and directories in a directory whose names have a prefix. */
+    List<Path> list(Path dir, String prefix) throws IOException {
+        return files.list(dir).stream()
+                .filter(entry -> String.valueOf(entry.getFileName()).startsWith(prefix))
+                .toList();
     }
 
     Path logFile(long zxid) {
@@ -159,7 +151,6 @@ final class DataDir {
         return numbered(snapshots(), INSTALL_PREFIX, false);
     }
 
-    /** Returns the marker file with which an operator declares an empty directory to be an empty database. */
     /**
      * Returns the path of a file that exists if an empty database was created although {@code db.autocreate} is false. It
      * means nothing any more once the member has followed a leader.
@@ -168,16 +159,39 @@ final class DataDir {
         return root.resolve("baton-awaits-data");
     }
 
+    /** Returns the marker file with which an operator declares an empty directory to be an empty database. */
     Path initializeMarker() {
         return logRoot.resolve(INITIALIZE);
+    }
+
+    /** Returns the content of a small file. */
+    String readText(Path file) throws IOException {
+        try (InputStream in = Channels.newInputStream(files.read(file))) {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(in.readAllBytes()))
+                    .toString();
+        }
+    }
+
+    /** Replaces a small file in the directory of the snapshots atomically and durably. */
+    void replaceText(Path file, String text) throws IOException {
+        Path tmp = file.resolveSibling(file.getFileName() + ".tmp");
+        try (FileChannel channel = files.open(
+                tmp, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+            LogFileAllocator.writeFully(channel, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
+            channel.force(true);
+        }
+        files.rename(tmp, file);
+        files.sync(snapshots());
     }
 
     /** Deletes the incomplete files of an interrupted run. */
     void deleteLeftovers() throws IOException {
         for (Path dir : List.of(snapshots(), logs())) {
-            try (DirectoryStream<Path> entries = Files.newDirectoryStream(dir, TMP_PREFIX + "*.tmp")) {
-                for (Path entry : entries) {
-                    Files.deleteIfExists(entry);
+            for (Path entry : list(dir, TMP_PREFIX)) {
+                if (entry.toString().endsWith(".tmp")) {
+                    files.delete(entry);
                 }
             }
         }
@@ -200,13 +214,6 @@ final class DataDir {
         if (!snapshots.isEmpty()) {
             throw new StorageException("dataDir is " + root + ", but there is a snapshot in dataLogDir: "
                     + snapshots.get(0).path() + ". Move the snapshots to " + snapshots() + ", or correct the options.");
-        }
-    }
-
-    /** Makes new and changed names in a directory durable. */
-    static void sync(Path dir) throws IOException {
-        try (FileChannel channel = FileChannel.open(dir, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.baton.server.file;
 
 import dev.baton.server.storage.StorageException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -12,7 +13,7 @@ import java.nio.file.StandardOpenOption;
  * Locks a directory against a second server, in this process or another one. The lock ends with the process at the
  * latest.
  */
-final class DirLock implements AutoCloseable {
+final class DirLock implements Closeable {
     private static final String NAME = "baton.lock";
 
     private final FileChannel channel;
@@ -26,7 +27,7 @@ final class DirLock implements AutoCloseable {
         Path file = dir.resolve(NAME);
         FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
-            DataDir.restrict(file);
+            FileOpener.REAL.restrict(file);
             FileLock lock = tryLock(channel);
             if (lock == null) {
                 throw new StorageException("Directory " + dir + " is in use by another server (" + file

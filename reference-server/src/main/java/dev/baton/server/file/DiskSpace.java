@@ -23,17 +23,10 @@ final class DiskSpace {
 
     private static final int SUFFICIENT_PERCENT = 12;
 
-    /** Measures a disk in bytes. */
-    interface Disk {
-        long totalBytes();
-
-        long freeBytes();
-    }
-
     private record Sample(long nanos, long freeBytes) {}
 
     private final Path directory;
-    private final Disk disk;
+    private final FileOpener disk;
     private final StorageListener listener;
     private final LongSupplier clock;
     private final ArrayDeque<Sample> samples = new ArrayDeque<>();
@@ -43,25 +36,7 @@ final class DiskSpace {
     /** The percentage in the last report, or 100 if there is enough space. */
     private int reportedPercent = PERCENT;
 
-    DiskSpace(Path directory, StorageListener listener) {
-        this(
-                directory,
-                new Disk() {
-                    @Override
-                    public long totalBytes() {
-                        return directory.toFile().getTotalSpace();
-                    }
-
-                    @Override
-                    public long freeBytes() {
-                        return directory.toFile().getUsableSpace();
-                    }
-                },
-                listener,
-                System::nanoTime);
-    }
-
-    DiskSpace(Path directory, Disk disk, StorageListener listener, LongSupplier clock) {
+    DiskSpace(Path directory, FileOpener disk, StorageListener listener, LongSupplier clock) {
         this.directory = directory;
         this.disk = disk;
         this.listener = listener;
@@ -76,8 +51,8 @@ final class DiskSpace {
         }
         measured = true;
         measuredNanos = now;
-        long total = disk.totalBytes();
-        long free = disk.freeBytes();
+        long total = disk.totalBytes(directory);
+        long free = disk.freeBytes(directory);
         if (total <= 0) {
             return;
         }

@@ -5,12 +5,7 @@ import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.EnsembleRecord;
 import dev.baton.server.zab.identity.HistoryEnd;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -48,23 +43,21 @@ final class EnsembleFile {
     private static final String PROPOSED = "proposed:";
     private static final int HEX = 16;
 
-    private final Path dir;
-    private final FileOpener opener;
+    private final DataDir dir;
 
-    EnsembleFile(Path dir, FileOpener opener) {
+    EnsembleFile(DataDir dir) {
         this.dir = dir;
-        this.opener = opener;
     }
 
     /** Returns the content of the file, or null if there is no file. */
     @Nullable
     EnsembleRecord load() throws IOException {
-        Path file = dir.resolve(NAME);
-        if (!Files.exists(file)) {
+        Path file = dir.snapshots().resolve(NAME);
+        if (!dir.files().exists(file)) {
             return null;
         }
         try {
-            return parse(Files.readAllLines(file, StandardCharsets.UTF_8));
+            return parse(dir.readText(file).lines().toList());
         } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
             throw new StorageException(
                     "File " + file + " cannot be understood (" + e.getMessage()
@@ -132,13 +125,6 @@ final class EnsembleFile {
                         .collect(Collectors.joining())
                 + ensemble.members() + "\n"
                 + (ensemble.proposed().isEmpty() ? "" : PROPOSED + "\n" + ensemble.proposed() + "\n");
-        Path tmp = dir.resolve(NAME + ".tmp");
-        try (FileChannel channel = opener.open(
-                tmp, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            LogFileAllocator.writeFully(channel, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
-            channel.force(true);
-        }
-        opener.rename(tmp, dir.resolve(NAME));
-        opener.sync(dir);
+        dir.replaceText(dir.snapshots().resolve(NAME), text);
     }
 }

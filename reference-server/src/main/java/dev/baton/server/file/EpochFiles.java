@@ -2,12 +2,7 @@ package dev.baton.server.file;
 
 import dev.baton.server.storage.StorageException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,16 +15,13 @@ import org.jspecify.annotations.Nullable;
 final class EpochFiles {
     private static final String ACCEPTED = "acceptedEpoch";
     private static final String CURRENT = "currentEpoch";
-    private static final String TMP_SUFFIX = ".tmp";
 
-    private final Path dir;
-    private final FileOpener opener;
+    private final DataDir dir;
     private @Nullable Long accepted;
     private @Nullable Long current;
 
-    EpochFiles(Path dir, FileOpener opener) {
+    EpochFiles(DataDir dir) {
         this.dir = dir;
-        this.opener = opener;
     }
 
     /** Reads both files. */
@@ -51,11 +43,11 @@ final class EpochFiles {
     }
 
     private @Nullable Long read(String name) throws IOException {
-        Path file = dir.resolve(name);
-        if (!Files.exists(file)) {
+        Path file = dir.snapshots().resolve(name);
+        if (!dir.files().exists(file)) {
             return null;
         }
-        String text = Files.readString(file, StandardCharsets.US_ASCII).trim();
+        String text = dir.readText(file).trim();
         if (!text.matches("\\d{1,10}")) {
             throw new StorageException("File " + file + " should hold a number and holds '"
                     + text.substring(0, Math.min(text.length(), 20))
@@ -81,14 +73,6 @@ final class EpochFiles {
     }
 
     private void write(String name, long value) throws IOException {
-        Path tmp = dir.resolve(name + TMP_SUFFIX);
-        try (FileChannel channel = opener.open(
-                tmp, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            LogFileAllocator.writeFully(
-                    channel, ByteBuffer.wrap(Long.toString(value).getBytes(StandardCharsets.US_ASCII)));
-            channel.force(true);
-        }
-        opener.rename(tmp, dir.resolve(name));
-        opener.sync(dir);
+        dir.replaceText(dir.snapshots().resolve(name), Long.toString(value));
     }
 }

@@ -1,32 +1,105 @@
 package dev.baton.server.file;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 
-/** Opens, renames and deletes files. Tests replace it to simulate disks that fail. */
+/**
+ * The only way of the storage to the file system. The default methods use real files. Tests replace some methods to
+ * cause faults, and the simulator replaces all of them.
+ */
 @FunctionalInterface
 public interface FileOpener {
     /** Opens real files. */
     FileOpener REAL = FileChannel::open;
 
+    /** Opens a file to write or sync it. */
     FileChannel open(Path path, OpenOption... options) throws IOException;
 
-    /** Renames a file within its directory and replaces a file that has the new name. Durable after {@link #sync}. */
+    /** Opens a file to read it. */
+    default FileChannel read(Path file) throws IOException {
+        return FileChannel.open(file, StandardOpenOption.READ);
+    }
+
+    /** Renames a file atomically, and replaces a file that has the new name. Durable after {@link #sync}. */
     default void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** Deletes an existing file. Durable after {@link #sync}. */
-    default void delete(Path file) throws IOException {
-        Files.delete(file);
+    /** Deletes a file or an empty directory, and returns whether it existed. Durable after {@link #sync}. */
+    default boolean delete(Path file) throws IOException {
+        return Files.deleteIfExists(file);
     }
 
     /** Makes new, changed and deleted names in a directory durable. */
     default void sync(Path dir) throws IOException {
-        DataDir.sync(dir);
+        try (FileChannel channel = FileChannel.open(dir, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+
+    /** Returns the files and directories in a directory, in any order. */
+    default List<Path> list(Path dir) throws IOException {
+        List<Path> all = new ArrayList<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(dir)) {
+            entries.forEach(all::add);
+        }
+        return all;
+    }
+
+    default boolean exists(Path path) {
+        return Files.exists(path);
+    }
+
+    default boolean isFile(Path path) {
+        return Files.isRegularFile(path);
+    }
+
+    /** Creates a directory and its parents if they are missing. Only the owner can read them. */
+    default void createDirectories(Path dir) throws IOException {
+        if (Files.isDirectory(dir)) {
+            return;
+        }
+        if (isPosix(dir)) {
+            Files.createDirectories(
+                    dir, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        } else {
+            Files.createDirectories(dir);
+        }
+    }
+
+    /** Removes all rights to a new file except those of its owner. */
+    default void restrict(Path file) throws IOException {
+        if (isPosix(file)) {
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        }
+    }
+
+    private static boolean isPosix(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+
+    /** Locks a directory against a second server, until the caller closes the result. */
+    default Closeable lock(Path dir) throws IOException {
+        return DirLock.take(dir);
+    }
+
+    /** Returns the size of the disk with this directory, or 0 if it is unknown. */
+    default long totalBytes(Path dir) {
+        return dir.toFile().getTotalSpace();
+    }
+
+    /** Returns the space that the server can still use on the disk with this directory. */
+    default long freeBytes(Path dir) {
+        return dir.toFile().getUsableSpace();
     }
 }

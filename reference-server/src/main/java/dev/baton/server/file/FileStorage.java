@@ -11,6 +11,7 @@ import dev.baton.server.storage.StorageListener;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.StorageOp;
 import dev.baton.server.zab.identity.EnsembleRecord;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -18,6 +19,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +32,8 @@ import org.jspecify.annotations.Nullable;
 public final class FileStorage implements Storage {
     private final DataDir dir;
     private final FileStorageOptions options;
-    private final FileOpener opener;
-    private final List<DirLock> locks = new ArrayList<>();
-    private final WorkerThread ahead;
+    private final List<Closeable> locks = new ArrayList<>();
+    private final Worker ahead;
     private final LogFileAllocator allocator;
     private final EpochFiles epochs;
     private final EnsembleFile ensemble;
@@ -48,24 +50,36 @@ public final class FileStorage implements Storage {
     }
 
     /** Creates a storage that opens its files in another way, for example on a disk with faults. */
-    public FileStorage(FileStorageOptions options, StorageListener listener, FileOpener opener) {
+    public FileStorage(FileStorageOptions options, StorageListener listener, FileOpener files) {
+        this(options, listener, files, WorkerThread::new, System::nanoTime);
+    }
+
+    /** Creates a storage with other threads and another monotonic clock, for the simulator. */
+    public FileStorage(
+            FileStorageOptions options,
+            StorageListener listener,
+            FileOpener files,
+            Worker.Factory workers,
+            LongSupplier clock) {
         this.options = options;
-        this.opener = opener;
-        this.dir = new DataDir(options.dataDir(), options.logDir());
-        this.ahead = new WorkerThread("baton-log-ahead", listener::failed);
-        this.allocator = new LogFileAllocator(dir, opener, options.preallocBytes(), ahead);
-        this.snapshots = new SnapshotThread(dir, opener, options, listener);
-        this.epochs = new EpochFiles(dir.snapshots(), opener);
-        this.ensemble = new EnsembleFile(dir.snapshots(), opener);
+        this.dir = new DataDir(options.dataDir(), options.logDir(), files);
+        this.ahead = workers.create("baton-log-ahead", listener::failed);
+        this.allocator = new LogFileAllocator(dir, options.preallocBytes(), ahead, clock);
+        this.snapshots = new SnapshotThread(dir, options, listener, workers);
+        this.epochs = new EpochFiles(dir);
+        this.ensemble = new EnsembleFile(dir);
         this.log = new LogThread(
                 new LogWriter(allocator, options.forceSync()),
                 listener,
                 new LogThreadTasks(),
                 dir.logs(),
-                options.slowSyncMillis());
-        this.space = dir.isSplit()
-                ? List.of(new DiskSpace(dir.logRoot(), listener), new DiskSpace(dir.root(), listener))
-                : List.of(new DiskSpace(dir.root(), listener));
+                options.slowSyncMillis(),
+                workers,
+                clock);
+        this.space = Stream.of(dir.logRoot(), dir.root())
+                .distinct()
+                .map(root -> new DiskSpace(root, files, listener, clock))
+                .toList();
     }
 
     /**
@@ -73,7 +87,7 @@ public final class FileStorage implements Storage {
      * that are about to be published. So no snapshot of the old history appears afterwards.
      */
     private final class LogThreadTasks implements LogThread.Tasks {
-        private final HistoryRewriter change = new HistoryRewriter(dir, options, opener);
+        private final HistoryRewriter change = new HistoryRewriter(dir, options);
 
         @Override
         public void setEpochs(long accepted, long current) throws IOException {
@@ -119,11 +133,11 @@ public final class FileStorage implements Storage {
     public RecoveredState recover() {
         try {
             dir.create();
-            locks.add(DirLock.take(dir.root()));
+            locks.add(dir.files().lock(dir.root()));
             if (dir.isSplit()) {
-                locks.add(DirLock.take(dir.logRoot()));
+                locks.add(dir.files().lock(dir.logRoot()));
             }
-            Recovery recovery = new Recovery(dir, options, opener, epochs, ensemble);
+            Recovery recovery = new Recovery(dir, options, epochs, ensemble);
             RecoveredState recovered = recovery.run();
             startTimes = recovery.times();
             snapshots.refuse(recovery.refusedSnapshots());
@@ -144,7 +158,7 @@ public final class FileStorage implements Storage {
      * member any data since. Its disk may have been replaced.
      */
     public boolean awaitsData(RecoveredState recovered) {
-        return recovered.lastZxid() == 0 && recovered.currentEpoch() == 0 && Files.exists(dir.awaitsDataMarker());
+        return recovered.lastZxid() == 0 && recovered.currentEpoch() == 0 && dir.files().exists(dir.awaitsDataMarker());
     }
 
     /**
@@ -311,7 +325,7 @@ public final class FileStorage implements Storage {
         ahead.close();
         try {
             allocator.close();
-            for (DirLock lock : locks) {
+            for (Closeable lock : locks) {
                 lock.close();
             }
         } catch (IOException e) {

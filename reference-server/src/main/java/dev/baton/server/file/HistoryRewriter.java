@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <td>If that fails, no file has changed.</td></tr>
  * <tr><td>2</td><td>Move snapshots after Z away, sync the directory.</td>
  * <td>Old history: an older snapshot and the whole log.</td></tr>
- * <tr><td>3</td><td>Move log files that begin after Z away, the last one first. Sync the directory.</td>
+ * <tr><td>3</td><td>Move log files that begin after Z away, the last one first. Sync after each.</td>
  * <td>Old history with an earlier end and without a gap.</td></tr>
  * <tr><td>4</td><td>Copy the records after Z from the file that contains Z. Cut that file and sync it.</td>
  * <td>New history.</td></tr>
@@ -43,10 +43,10 @@ final class HistoryRewriter {
     private final FileStorageOptions options;
     private final FileOpener files;
 
-    HistoryRewriter(DataDir dir, FileStorageOptions options, FileOpener files) {
+    HistoryRewriter(DataDir dir, FileStorageOptions options) {
         this.dir = dir;
         this.options = options;
-        this.files = files;
+        this.files = dir.files();
     }
 
     /**
@@ -58,7 +58,7 @@ final class HistoryRewriter {
     DataTree cut(long zxid, boolean rebuildTree) throws IOException {
         DataTree tree = rebuildTree ? Recovery.treeAt(dir, options, zxid) : null;
         Cut cut = find(zxid);
-        ReplacedFiles replaced = new ReplacedFiles(dir, files, zxid);
+        ReplacedFiles replaced = new ReplacedFiles(dir, zxid);
         boolean moved = false;
         for (DataDir.Numbered snapshot : dir.snapshotFiles()) {
             if (snapshot.zxid() > zxid) {
@@ -74,25 +74,21 @@ final class HistoryRewriter {
             replaced.copyTail(cut.file(), cut.position(), cut.next());
             try (FileChannel channel = files.open(cut.file(), StandardOpenOption.WRITE)) {
                 BatchEnd.seal(channel, cut.position());
-                channel.force(true);
             }
         }
         replaced.sync();
         return tree;
     }
 
+    /** Syncs after each file, because a disk may store the renames in another order. That would leave a gap. */
     private void moveLogsAfter(long zxid, ReplacedFiles replaced) throws IOException {
         List<DataDir.Numbered> logs = new ArrayList<>(dir.logFiles());
         Collections.reverse(logs);
-        boolean moved = false;
         for (DataDir.Numbered file : logs) {
             if (file.zxid() > zxid) {
                 replaced.move(file.path());
-                moved = true;
+                files.sync(dir.logs());
             }
-        }
-        if (moved) {
-            files.sync(dir.logs());
         }
     }
 
@@ -108,7 +104,7 @@ final class HistoryRewriter {
         List<DataDir.Numbered> last = dir.logFilesFrom(zxid).stream()
                 .filter(file -> file.zxid() <= zxid)
                 .toList();
-        try (LogFiles log = new LogFiles(last, zxid)) {
+        try (LogFiles log = new LogFiles(files, last, zxid)) {
             return log.next() == null
                     ? null
                     : new Cut(log.position().file(), log.position().offset(), log.zxid());
@@ -120,7 +116,6 @@ final class HistoryRewriter {
     /** Replaces the whole history by a snapshot that was received and synced. */
     void install(Path received, long zxid) throws IOException {
         files.rename(received, dir.installFile(zxid));
-        files.sync(dir.snapshots());
         finishInstall(zxid);
     }
 
@@ -138,9 +133,11 @@ final class HistoryRewriter {
     }
 
     private void finishInstall(long zxid) throws IOException {
+        // Recovery needs this sync too: the last process may have died directly after the rename.
+        files.sync(dir.snapshots());
         List<DataDir.Numbered> logs = new ArrayList<>(dir.logFiles());
         Collections.reverse(logs);
-        ReplacedFiles replaced = new ReplacedFiles(dir, files, zxid);
+        ReplacedFiles replaced = new ReplacedFiles(dir, zxid);
         for (DataDir.Numbered file : logs) {
             replaced.move(file.path());
         }

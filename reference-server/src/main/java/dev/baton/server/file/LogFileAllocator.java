@@ -3,9 +3,9 @@ package dev.baton.server.file;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +22,15 @@ final class LogFileAllocator implements AutoCloseable {
     private static final int FIRST_BYTES = 1 << 20;
     private static final int GROWTH = 4;
     private static final int ZERO_BYTES = 1 << 18;
-    private static final long RETRY_NANOS = 10_000_000_000L;
+
+    /** The time after a failure until the allocator creates a file in advance again. */
+    static final long RETRY_NANOS = 10_000_000_000L;
 
     private final DataDir dir;
     private final FileOpener opener;
     private final long preallocBytes;
-    private final WorkerThread worker;
+    private final Worker worker;
+    private final LongSupplier clock;
     private volatile @Nullable Spare spare;
     private boolean requested;
 
@@ -38,7 +41,6 @@ final class LogFileAllocator implements AutoCloseable {
     private volatile boolean failed;
 
     private volatile long failedNanos;
-    private final long retryNanos;
     private long nextBytes;
 
     /** A file that waits for its final name. */
@@ -47,15 +49,10 @@ final class LogFileAllocator implements AutoCloseable {
     /** A file for new records. The channel is positioned after the header. The file has zeros up to {@code size}. */
     record Fresh(FileChannel channel, long size) {}
 
-    LogFileAllocator(DataDir dir, FileOpener opener, long preallocBytes, WorkerThread worker) {
-        this(dir, opener, preallocBytes, worker, RETRY_NANOS);
-    }
-
-    /** @param retryNanos time after a failure until the allocator creates a file in advance again */
-    LogFileAllocator(DataDir dir, FileOpener opener, long preallocBytes, WorkerThread worker, long retryNanos) {
-        this.retryNanos = retryNanos;
+    LogFileAllocator(DataDir dir, long preallocBytes, Worker worker, LongSupplier clock) {
+        this.clock = clock;
         this.dir = dir;
-        this.opener = opener;
+        this.opener = dir.files();
         this.preallocBytes = preallocBytes;
         this.worker = worker;
         this.nextBytes = Math.min(preallocBytes, FIRST_BYTES);
@@ -81,7 +78,7 @@ final class LogFileAllocator implements AutoCloseable {
      * Starts to create the next file in the background, unless that is in progress. The log thread calls this method.
      */
     void prepareNext() {
-        boolean again = failed && System.nanoTime() - failedNanos >= retryNanos;
+        boolean again = failed && clock.getAsLong() - failedNanos >= RETRY_NANOS;
         if (requested && !again || preallocBytes == 0) {
             return;
         }
@@ -95,7 +92,7 @@ final class LogFileAllocator implements AutoCloseable {
             } catch (IOException e) {
                 // The log thread continues without this file. If the disk has failed, the next write of the log thread
                 // fails too.
-                failedNanos = System.nanoTime();
+                failedNanos = clock.getAsLong();
                 failed = true;
             }
         });
@@ -130,7 +127,7 @@ final class LogFileAllocator implements AutoCloseable {
         FileChannel channel = opener.open(
                 path, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
         try {
-            DataDir.restrict(path);
+            opener.restrict(path);
             writeFully(channel, LogFormat.header());
             ByteBuffer zero = ByteBuffer.allocateDirect((int) Math.min(ZERO_BYTES, zeros));
             for (long left = zeros; left > 0; left -= zero.limit()) {
@@ -142,7 +139,7 @@ final class LogFileAllocator implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             // On a full disk the zeros would take the space that the records need.
             channel.close();
-            Files.deleteIfExists(path);
+            opener.delete(path);
             throw e;
         }
     }
@@ -160,7 +157,7 @@ final class LogFileAllocator implements AutoCloseable {
         spare = null;
         if (unused != null) {
             unused.channel.close();
-            Files.deleteIfExists(dir.spareLogFile());
+            opener.delete(dir.spareLogFile());
         }
     }
 }

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Iterator;
 import java.util.List;
 import java.util.zip.Adler32;
@@ -28,6 +27,7 @@ final class LogFiles implements AutoCloseable {
     /** A place in a log file. */
     record Position(Path file, long offset) {}
 
+    private final FileOpener opener;
     private final Iterator<DataDir.Numbered> files;
     private final long after;
     private final Adler32 adler = new Adler32();
@@ -52,7 +52,8 @@ final class LogFiles implements AutoCloseable {
     private long recordZxid;
 
     /** Creates a reader for the entries after a zxid in these files. */
-    LogFiles(List<DataDir.Numbered> files, long after) {
+    LogFiles(FileOpener opener, List<DataDir.Numbered> files, long after) {
+        this.opener = opener;
         this.files = files.iterator();
         this.after = after;
         this.zxid = after;
@@ -60,12 +61,12 @@ final class LogFiles implements AutoCloseable {
 
     /** Creates a reader for all entries after a zxid. */
     static LogFiles after(DataDir dir, long zxid) throws IOException {
-        return new LogFiles(dir.logFilesFrom(zxid + 1), zxid);
+        return new LogFiles(dir.files(), dir.logFilesFrom(zxid + 1), zxid);
     }
 
     /** Returns the zxid of the first record in these files, or {@link Zxid#NONE} if they have no records. */
-    static long firstZxid(List<DataDir.Numbered> files) throws IOException {
-        try (LogFiles log = new LogFiles(files, Zxid.NONE)) {
+    static long firstZxid(FileOpener opener, List<DataDir.Numbered> files) throws IOException {
+        try (LogFiles log = new LogFiles(opener, files, Zxid.NONE)) {
             return log.nextRecord() == null ? Zxid.NONE : log.recordZxid;
         }
     }
@@ -137,7 +138,7 @@ final class LogFiles implements AutoCloseable {
     }
 
     private void openFile(Path next) throws IOException {
-        FileChannel in = FileChannel.open(next, StandardOpenOption.READ);
+        FileChannel in = opener.read(next);
         channel = in;
         file = next;
         size = in.size();
@@ -256,7 +257,7 @@ final class LogFiles implements AutoCloseable {
      */
     static LogCursor cursor(DataDir dir, long after, long upTo) throws IOException {
         boolean snapshot = dir.snapshotFiles().stream().anyMatch(file -> file.zxid() == after);
-        LogFiles log = new LogFiles(dir.logFilesFrom(after), after);
+        LogFiles log = new LogFiles(dir.files(), dir.logFilesFrom(after), after);
         return new LogCursor() {
             @Override
             public byte @Nullable [] next() {

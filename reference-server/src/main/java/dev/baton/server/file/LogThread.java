@@ -9,7 +9,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,10 +33,17 @@ final class LogThread implements AutoCloseable {
     private final StorageListener listener;
     private final Tasks tasks;
     private final Path directory;
+
+    /** The thread reports syncs that take at least this time. */
     private final long slowSyncMillis;
-    private final Thread thread;
-    private volatile boolean parked;
-    private volatile boolean closing;
+
+    private final Worker worker;
+    private final LongSupplier clock;
+
+    /** Whether the worker has a task that will look at the queue. */
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+
+    private final Runnable drain = this::drain;
     private volatile boolean abandoned;
     private boolean failed;
     private long slowSyncCount;
@@ -45,7 +53,7 @@ final class LogThread implements AutoCloseable {
 
     private long appendingSinceNanos;
 
-    private final SyncTimes syncTimes = new SyncTimes(System.nanoTime());
+    private final SyncTimes syncTimes;
 
     /** Operations that keep the order of the log but do not append to it. */
     interface Tasks {
@@ -71,30 +79,34 @@ final class LogThread implements AutoCloseable {
         void snapshot(StorageOp op);
     }
 
-    /**
-     * @param directory of the log files
-     * @param slowSyncMillis the thread reports syncs that take at least this time
-     */
-    LogThread(LogWriter writer, StorageListener listener, Tasks tasks, Path directory, long slowSyncMillis) {
+    /** @param directory of the log files */
+    LogThread(
+            LogWriter writer,
+            StorageListener listener,
+            Tasks tasks,
+            Path directory,
+            long slowSyncMillis,
+            Worker.Factory workers,
+            LongSupplier clock) {
         this.directory = directory;
         this.slowSyncMillis = slowSyncMillis;
         this.writer = writer;
         this.listener = listener;
         this.tasks = tasks;
-        this.thread = new Thread(this::run, "baton-log");
-        thread.setDaemon(true);
-        thread.setUncaughtExceptionHandler((dead, cause) -> fail(cause));
+        this.worker = workers.create("baton-log", this::fail);
+        this.clock = clock;
+        this.syncTimes = new SyncTimes(clock.getAsLong());
     }
 
     void start() {
-        thread.start();
+        worker.repeat(DiskSpace.INTERVAL_NANOS, tasks::checkSpace);
     }
 
     /** Queues the operations of one turn of the event loop. The caller must not change the array afterwards. */
     void submit(StorageOp... ops) {
         queue.add(ops);
-        if (parked) {
-            LockSupport.unpark(thread);
+        if (!scheduled.getAndSet(true)) {
+            worker.execute(drain);
         }
     }
 
@@ -102,25 +114,13 @@ final class LogThread implements AutoCloseable {
         submit(ops.toArray(StorageOp[]::new));
     }
 
-    private void run() {
-        while (true) {
-            StorageOp[] ops = await();
-            if (ops == null) {
-                break;
-            }
-            if (!failed) {
+    private void drain() {
+        scheduled.set(false);
+        for (StorageOp[] ops = queue.poll(); ops != null; ops = queue.poll()) {
+            if (!failed && !abandoned) {
                 batch(ops);
                 tasks.checkSpace();
             }
-        }
-        if (failed || abandoned) {
-            writer.abandon();
-            return;
-        }
-        try {
-            writer.roll();
-        } catch (IOException | RuntimeException e) {
-            fail(e);
         }
     }
 
@@ -156,9 +156,9 @@ final class LogThread implements AutoCloseable {
     }
 
     private void sync() throws IOException {
-        long begun = System.nanoTime();
+        long begun = clock.getAsLong();
         if (writer.sync()) {
-            long now = System.nanoTime();
+            long now = clock.getAsLong();
             syncTimes.record((now - begun) / NANOS_PER_MILLI, now);
             reportIfSlow();
         }
@@ -166,7 +166,7 @@ final class LogThread implements AutoCloseable {
 
     /** Reports a disk that was slow. A file system can also delay the creation of a file, before the sync begins. */
     private void reportIfSlow() {
-        long millis = (System.nanoTime() - appendingSinceNanos) / NANOS_PER_MILLI;
+        long millis = (clock.getAsLong() - appendingSinceNanos) / NANOS_PER_MILLI;
         if (millis >= slowSyncMillis && appending && !abandoned) {
             listener.slowSync(directory.toString(), millis, ++slowSyncCount);
         }
@@ -175,7 +175,7 @@ final class LogThread implements AutoCloseable {
 
     /** Returns the times that the disk took to sync the log. Any thread can call this method. */
     ServerView.Summary syncTimes() {
-        return syncTimes.view(System.nanoTime());
+        return syncTimes.view(clock.getAsLong());
     }
 
     /** Forgets the times that {@link #syncTimes()} summarizes. */
@@ -190,7 +190,7 @@ final class LogThread implements AutoCloseable {
                 StorageOp.Append append = (StorageOp.Append) op;
                 if (!appending) {
                     appending = true;
-                    appendingSinceNanos = System.nanoTime();
+                    appendingSinceNanos = clock.getAsLong();
                 }
                 writer.append(append.zxid(), append.entry());
                 return append.entry().length;
@@ -236,44 +236,31 @@ final class LogThread implements AutoCloseable {
         }
     }
 
-    /** Returns the next operations, or null when the thread must end. */
-    private StorageOp @Nullable [] await() {
-        StorageOp[] ops = queue.poll();
-        if (ops != null) {
-            return abandoned ? null : ops;
-        }
-        while (ops == null) {
-            parked = true;
-            ops = queue.poll();
-            if (ops == null) {
-                if (closing) {
-                    return null;
-                }
-                tasks.checkSpace();
-                LockSupport.parkNanos(this, DiskSpace.INTERVAL_NANOS);
-                ops = queue.poll();
-            }
-            parked = false;
-        }
-        return abandoned ? null : ops;
-    }
-
-    /** Executes the queued operations and ends the thread. */
+    /** Executes the queued operations and ends the thread. It waits for the disk without a limit. */
     @Override
     public void close() {
-        closing = true;
-        LockSupport.unpark(thread);
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                interrupted = true;
+        worker.execute(this::end);
+        try {
+            worker.awaitQueued();
+        } catch (IOException e) {
+            // The worker has reported its error, and has skipped the last task.
+            writer.abandon();
+        }
+        worker.close();
+    }
+
+    private void end() {
+        drain();
+        // The worker takes no further task.
+        scheduled.set(true);
+        try {
+            if (!failed && !abandoned) {
+                writer.roll();
             }
+        } catch (IOException | RuntimeException e) {
+            fail(e);
         }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        writer.abandon();
     }
 
     /** Ends the thread as a crash does: it drops queued operations and reports nothing more. */

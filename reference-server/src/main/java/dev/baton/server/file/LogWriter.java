@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@link BatchEnd} follows the last record.
  */
 final class LogWriter {
-    private static final int BUFFER_BYTES = 1 << 20;
+    /** The buffer grows with the batches, up to the second size. */
+    private static final int BUFFER_BYTES_MIN = 1 << 14;
+
+    private static final int BUFFER_BYTES_MAX = 1 << 20;
 
     /**
      * If a sync covers more bytes than this, allocated blocks save less time than it costs to write every block twice.
@@ -28,7 +31,7 @@ final class LogWriter {
 
     private final LogFileAllocator allocator;
     private final boolean forceSync;
-    private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+    private ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES_MIN);
     private final Adler32 adler = new Adler32();
     private @Nullable FileChannel channel;
     private long position;
@@ -71,6 +74,9 @@ final class LogWriter {
     private void put(byte[] entry, int bytes) throws IOException {
         if (buffer.remaining() < bytes) {
             write();
+            if (buffer.capacity() < BUFFER_BYTES_MAX) {
+                buffer = ByteBuffer.allocateDirect(2 * buffer.capacity());
+            }
         }
         adler.reset();
         adler.update(entry);

@@ -1,7 +1,6 @@
 package dev.baton.server.file;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +25,7 @@ final class Purge {
     long run(int snapshotsKept) throws IOException {
         List<DataDir.Numbered> snapshots = dir.snapshotFiles();
         List<DataDir.Numbered> usable = snapshots.stream()
-                .filter(file -> !refused.contains(file.path()) && SnapshotReader.looksWhole(file))
+                .filter(file -> !refused.contains(file.path()) && SnapshotReader.looksWhole(dir.files(), file))
                 .toList();
         if (usable.size() <= snapshotsKept) {
             return 0;
@@ -34,7 +33,7 @@ final class Purge {
         long oldest = usable.get(snapshotsKept - 1).zxid();
         for (DataDir.Numbered snapshot : snapshots) {
             if (snapshot.zxid() < oldest) {
-                Files.deleteIfExists(snapshot.path());
+                dir.files().delete(snapshot.path());
             }
         }
         ReplacedFiles.purge(dir, oldest);
@@ -49,7 +48,7 @@ final class Purge {
         List<DataDir.Numbered> logs = dir.logFiles();
         boolean deleted = false;
         for (int i = 0; i + 1 < logs.size() && logs.get(i + 1).zxid() <= zxid; i++) {
-            deleted |= Files.deleteIfExists(logs.get(i).path());
+            deleted |= dir.files().delete(logs.get(i).path());
         }
         return deleted ? zxid : 0;
     }

@@ -13,7 +13,6 @@ import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -66,10 +65,10 @@ final class Recovery {
 
     private StartTimes times = StartTimes.NONE;
 
-    Recovery(DataDir dir, FileStorageOptions options, FileOpener opener, EpochFiles epochs, EnsembleFile ensemble) {
+    Recovery(DataDir dir, FileStorageOptions options, EpochFiles epochs, EnsembleFile ensemble) {
         this.dir = dir;
         this.options = options;
-        this.opener = opener;
+        this.opener = dir.files();
         this.epochs = epochs;
         this.ensemble = ensemble;
     }
@@ -80,12 +79,7 @@ final class Recovery {
      * @throws StorageException if that zxid is not in the log, or no snapshot is old enough
      */
     static DataTree treeAt(DataDir dir, FileStorageOptions options, long zxid) throws IOException {
-        Recovery recovery = new Recovery(
-                dir,
-                options,
-                FileOpener.REAL,
-                new EpochFiles(dir.snapshots(), FileOpener.REAL),
-                new EnsembleFile(dir.snapshots(), FileOpener.REAL));
+        Recovery recovery = new Recovery(dir, options, new EpochFiles(dir), new EnsembleFile(dir));
         recovery.upTo = zxid;
         if (!recovery.loadSnapshot()) {
             throw new StorageException(
@@ -102,7 +96,7 @@ final class Recovery {
     RecoveredState run() throws IOException {
         long begun = System.nanoTime();
         dir.deleteLeftovers();
-        new HistoryRewriter(dir, options, opener).resume();
+        new HistoryRewriter(dir, options).resume();
         dir.refuseMixedUp();
         epochs.load();
         List<DataDir.Numbered> logs = dir.logFiles();
@@ -122,8 +116,8 @@ final class Recovery {
                 (loaded - begun) / NANOS_PER_MILLI,
                 (replayed - loaded) / NANOS_PER_MILLI,
                 logTxns);
-        if (Files.deleteIfExists(dir.initializeMarker())) {
-            Files.deleteIfExists(dir.awaitsDataMarker());
+        if (opener.delete(dir.initializeMarker())) {
+            opener.delete(dir.awaitsDataMarker());
         }
         long epochOfHistory = Zxid.epoch(lastZxid);
         long current = epochs.current(epochOfHistory);
@@ -190,11 +184,11 @@ final class Recovery {
     private boolean loadSnapshot() throws IOException {
         List<DataDir.Numbered> snapshots =
                 dir.snapshotFiles().stream().filter(file -> file.zxid() <= upTo).toList();
-        SnapshotReader snapshotReader = new SnapshotReader(options.hashSeed());
+        SnapshotReader snapshotReader = new SnapshotReader(opener, options.hashSeed());
         List<String> refused = new ArrayList<>();
         DataDir.Numbered wrongDigest = null;
         for (DataDir.Numbered file : snapshots.subList(0, Math.min(SNAPSHOTS_TRIED_MAX, snapshots.size()))) {
-            if (!SnapshotReader.looksWhole(file)) {
+            if (!SnapshotReader.looksWhole(opener, file)) {
                 refused.add(file.path().getFileName() + ": not whole");
                 continue;
             }
@@ -268,7 +262,7 @@ final class Recovery {
     private void beginEmpty(List<DataDir.Numbered> logs) throws IOException {
         tree = new DataTree(options.hashSeed());
         digestsFrom = 0;
-        long first = LogFiles.firstZxid(logs);
+        long first = LogFiles.firstZxid(opener, logs);
         if (first != Zxid.NONE) {
             if (!options.trustEmpty()) {
                 throw new StorageException(
@@ -290,8 +284,8 @@ final class Recovery {
                             + " that this member had data. Restore the missing files, or remove the whole data directory of"
                             + " this member so that it gets its data from the others.");
         }
-        if (!options.autocreate() && !Files.exists(dir.initializeMarker())) {
-            Files.writeString(dir.awaitsDataMarker(), "");
+        if (!options.autocreate() && !opener.exists(dir.initializeMarker())) {
+            opener.open(dir.awaitsDataMarker(), StandardOpenOption.CREATE, StandardOpenOption.WRITE).close();
             opener.sync(dir.root());
         }
         writeSnapshot();
@@ -299,14 +293,14 @@ final class Recovery {
     }
 
     private void writeSnapshot() throws IOException {
-        SnapshotWriter.write(dir, opener, tree, tree.lastZxid(), options.compress());
+        SnapshotWriter.write(dir, tree, tree.lastZxid(), options.compress());
     }
 
     /** Replays the transactions after the snapshot. Returns where the rest of an interrupted write begins, or null. */
     private LogFiles.@Nullable Position replay() throws IOException {
         List<DataDir.Numbered> files = dir.logFilesFrom(lastZxid + 1);
         files.forEach(file -> used.add(file.path()));
-        try (LogFiles log = new LogFiles(files, lastZxid)) {
+        try (LogFiles log = new LogFiles(opener, files, lastZxid)) {
             for (byte[] entry = log.next(); entry != null && log.zxid() <= upTo; entry = log.next()) {
                 apply(entry, log);
             }
@@ -370,11 +364,10 @@ final class Recovery {
     }
 
     /** Removes the rest of an interrupted write. The server has acknowledged none of it. */
-    private static void cut(Path file, long position) throws IOException {
+    private void cut(Path file, long position) throws IOException {
         LOG.warn("removing the unfinished end of a log file={} position={}", file, position);
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = opener.open(file, StandardOpenOption.WRITE)) {
             BatchEnd.seal(channel, position);
-            channel.force(true);
         }
     }
 }

@@ -2,8 +2,6 @@ package dev.baton.server.file;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -25,8 +23,8 @@ final class ReplacedFiles {
     private final Set<Path> changed = new TreeSet<>();
 
     /** @param zxid zxid at which the new history begins */
-    ReplacedFiles(DataDir dir, FileOpener files, long zxid) throws IOException {
-        this.files = files;
+    ReplacedFiles(DataDir dir, long zxid) throws IOException {
+        this.files = dir.files();
         int number = 1;
         while (exists(dir, zxid, number)) {
             number++;
@@ -36,8 +34,8 @@ final class ReplacedFiles {
 
     private static boolean exists(DataDir dir, long zxid, int number) {
         String name = nameOf(zxid, number);
-        return Files.exists(dir.snapshots().resolve(name))
-                || Files.exists(dir.logs().resolve(name));
+        return dir.files().exists(dir.snapshots().resolve(name))
+                || dir.files().exists(dir.logs().resolve(name));
     }
 
     private static String nameOf(long zxid, int number) {
@@ -55,7 +53,7 @@ final class ReplacedFiles {
      */
     void copyTail(Path log, long position, long firstZxid) throws IOException {
         Path copy = target(log.resolveSibling("log." + Long.toHexString(firstZxid)));
-        try (FileChannel in = FileChannel.open(log, StandardOpenOption.READ);
+        try (FileChannel in = files.read(log);
                 FileChannel out = files.open(copy, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             copy(in, 0, LogFormat.HEADER_BYTES, out);
             copy(in, position, in.size(), out);
@@ -73,7 +71,7 @@ final class ReplacedFiles {
     private Path target(Path file) throws IOException {
         Path aside = file.resolveSibling(name);
         if (changed.add(aside)) {
-            Files.createDirectories(aside);
+            files.createDirectories(aside);
         }
         return aside.resolve(String.valueOf(file.getFileName()));
     }
@@ -88,13 +86,11 @@ final class ReplacedFiles {
     /** Deletes the directories of histories that were replaced before {@code zxid}. */
     static void purge(DataDir dir, long zxid) throws IOException {
         for (Path parent : new TreeSet<>(List.of(dir.snapshots(), dir.logs()))) {
-            for (Path aside : olderThan(parent, zxid)) {
-                try (DirectoryStream<Path> files = Files.newDirectoryStream(aside)) {
-                    for (Path file : files) {
-                        Files.deleteIfExists(file);
-                    }
+            for (Path aside : olderThan(dir, parent, zxid)) {
+                for (Path file : dir.files().list(aside)) {
+                    dir.files().delete(file);
                 }
-                Files.deleteIfExists(aside);
+                dir.files().delete(aside);
             }
         }
     }
@@ -103,17 +99,14 @@ final class ReplacedFiles {
     static List<String> names(DataDir dir) throws IOException {
         List<String> names = new ArrayList<>();
         for (Path parent : new TreeSet<>(List.of(dir.snapshots(), dir.logs()))) {
-            try (DirectoryStream<Path> entries = Files.newDirectoryStream(parent, PREFIX + "*")) {
-                entries.forEach(entry -> names.add(entry.toString()));
-            }
+            dir.list(parent, PREFIX).forEach(entry -> names.add(entry.toString()));
         }
         return names;
     }
 
-    private static List<Path> olderThan(Path parent, long zxid) throws IOException {
+    private static List<Path> olderThan(DataDir dir, Path parent, long zxid) throws IOException {
         List<Path> older = new ArrayList<>();
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(parent, PREFIX + "*")) {
-            for (Path entry : entries) {
+        for (Path entry : dir.list(parent, PREFIX)) {
                 String number = String.valueOf(entry.getFileName())
                         .substring(PREFIX.length())
                         .replaceFirst("\\.\\d+$", "");
@@ -121,7 +114,6 @@ final class ReplacedFiles {
                 if (named && Long.compareUnsigned(Long.parseUnsignedLong(number, HEX), zxid) < 0) {
                     older.add(entry);
                 }
-            }
         }
         return older;
     }

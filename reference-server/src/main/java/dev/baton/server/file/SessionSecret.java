@@ -35,12 +35,12 @@ public final class SessionSecret {
         Path tmp = dataDir.resolve(NAME + ".tmp");
         try (FileChannel channel = FileChannel.open(
                 tmp, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            DataDir.restrict(tmp);
+            FileOpener.REAL.restrict(tmp);
             LogFileAllocator.writeFully(channel, ByteBuffer.wrap(secret));
             channel.force(true);
         }
         Files.move(tmp, file, StandardCopyOption.ATOMIC_MOVE);
-        DataDir.sync(dataDir);
+        FileOpener.REAL.sync(dataDir);
         return secret;
     }
 }

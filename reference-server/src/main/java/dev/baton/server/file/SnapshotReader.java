@@ -11,7 +11,9 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
-import java.nio.file.Files;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.util.Arrays;
 import java.util.zip.Adler32;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +23,8 @@ final class SnapshotReader {
     private static final int BUFFER_BYTES = 1 << 18;
     private static final int PART_BYTES = 1 << 16;
     private static final byte[] SEAL_END = {0, 0, 0, 1, '/'};
-    private static final int GZIP_MAGIC = 0x1F8B;
+    private static final byte[] GZIP_MAGIC = {0x1F, (byte) 0x8B};
+    private static final byte[] SNAPPY_MAGIC = {(byte) 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0};
     private static final int QUICK_BYTES_MIN = 10;
 
     private static final int HEADER_BYTES = 16;
@@ -29,6 +32,7 @@ final class SnapshotReader {
     /** More bytes than the checksums, the digest and the last zxid after the body need. */
     private static final int TRAILER_BYTES_MAX = 1 << 10;
 
+    private final FileOpener files;
     private final long hashSeed;
 
     /**
@@ -40,7 +44,8 @@ final class SnapshotReader {
         static final long NO_DIGEST = -1;
     }
 
-    SnapshotReader(long hashSeed) {
+    SnapshotReader(FileOpener files, long hashSeed) {
+        this.files = files;
         this.hashSeed = hashSeed;
     }
 
@@ -60,11 +65,13 @@ final class SnapshotReader {
      * @throws MalformedRecordException if the snapshot is not complete
      */
     Loaded loadUntrusted(DataDir.Numbered file) throws IOException {
-        return load(file, (int) Math.min(SnapshotParser.LENGTH_MAX, Files.size(file.path())));
+        try (FileChannel channel = files.read(file.path())) {
+            return load(file, (int) Math.min(SnapshotParser.LENGTH_MAX, channel.size()));
+        }
     }
 
     private Loaded load(DataDir.Numbered file, int lengthMax) throws IOException {
-        try (InputStream in = open(file)) {
+        try (InputStream in = open(files, file)) {
             TreeLoader loader = new TreeLoader(hashSeed);
             Adler32 adler = new Adler32();
             InputStream rest = readBody(in, new SnapshotParser(loader, lengthMax), adler);
@@ -93,8 +100,8 @@ final class SnapshotReader {
         throw new MalformedRecordException("a snapshot ends within a record, at byte " + position);
     }
 
-    private static InputStream open(DataDir.Numbered file) throws IOException {
-        InputStream raw = Files.newInputStream(file.path());
+    private static InputStream open(FileOpener files, DataDir.Numbered file) throws IOException {
+        InputStream raw = Channels.newInputStream(files.read(file.path()));
         try {
             return switch (suffix(file)) {
                 case GZ -> new GZIPInputStream(raw, BUFFER_BYTES);
@@ -125,8 +132,8 @@ final class SnapshotReader {
      * @throws IOException if the file cannot be read
      * @throws MalformedRecordException if the snapshot is damaged before the znode
      */
-    static @Nullable StoredZnode find(DataDir.Numbered file, String path) throws IOException {
-        try (InputStream in = open(file)) {
+    static @Nullable StoredZnode find(FileOpener files, DataDir.Numbered file, String path) throws IOException {
+        try (InputStream in = open(files, file)) {
             StoredZnode.Finder finder = new StoredZnode.Finder(path);
             readBody(in, new SnapshotParser(finder, SnapshotParser.LENGTH_MAX), new Adler32());
             return finder.found();
@@ -185,37 +192,21 @@ final class SnapshotReader {
     }
 
     /** Returns whether the file may be a complete snapshot. This method reads only the first or the last bytes. */
-    static boolean looksWhole(DataDir.Numbered file) {
-        try {
+    static boolean looksWhole(FileOpener files, DataDir.Numbered file) {
+        try (FileChannel channel = files.read(file.path())) {
+            long size = channel.size();
             return switch (suffix(file)) {
-                case NONE -> endsWithSeal(file);
-                case GZ -> startsWith(file, GZIP_MAGIC >> 8, GZIP_MAGIC & 0xFF);
-                case SNAPPY -> startsWith(file, 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0);
+                case NONE -> size >= QUICK_BYTES_MIN && has(channel, size - SEAL_END.length, SEAL_END);
+                case GZ -> has(channel, 0, GZIP_MAGIC);
+                case SNAPPY -> has(channel, 0, SNAPPY_MAGIC);
             };
         } catch (IOException e) {
             return false;
         }
     }
 
-    private static boolean startsWith(DataDir.Numbered file, int... magic) throws IOException {
-        try (InputStream in = Files.newInputStream(file.path())) {
-            for (int b : magic) {
-                if (in.read() != b) {
-                    return false;
-                }
-            }
-            return true;
-        }
-    }
-
-    private static boolean endsWithSeal(DataDir.Numbered file) throws IOException {
-        long size = Files.size(file.path());
-        if (size < QUICK_BYTES_MIN) {
-            return false;
-        }
-        try (InputStream in = Files.newInputStream(file.path())) {
-            in.skipNBytes(size - SEAL_END.length);
-            return java.util.Arrays.equals(in.readNBytes(SEAL_END.length), SEAL_END);
-        }
+    private static boolean has(FileChannel channel, long position, byte[] expected) throws IOException {
+        InputStream in = Channels.newInputStream(channel.position(position));
+        return Arrays.equals(in.readNBytes(expected.length), expected);
     }
 }

@@ -5,7 +5,6 @@ import dev.baton.server.storage.StorageListener;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.StorageOp;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Set;
@@ -23,10 +22,9 @@ final class SnapshotThread implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotThread.class);
 
     private final DataDir dir;
-    private final FileOpener opener;
     private final FileStorageOptions options;
     private final StorageListener listener;
-    private final WorkerThread worker;
+    private final Worker worker;
     private final AtomicLong pendingBytes = new AtomicLong();
 
     /** The unfinished snapshot of this server, or null. Only the snapshot thread uses this field and the next one. */
@@ -45,12 +43,11 @@ final class SnapshotThread implements AutoCloseable {
 
     private volatile boolean abandoned;
 
-    SnapshotThread(DataDir dir, FileOpener opener, FileStorageOptions options, StorageListener listener) {
+    SnapshotThread(DataDir dir, FileStorageOptions options, StorageListener listener, Worker.Factory workers) {
         this.dir = dir;
-        this.opener = opener;
         this.options = options;
         this.listener = listener;
-        this.worker = new WorkerThread("baton-snapshot", listener::failed);
+        this.worker = workers.create("baton-snapshot", listener::failed);
     }
 
     /** Returns the number of bytes of snapshots that the storage has accepted and this thread has not written yet. */
@@ -192,8 +189,8 @@ final class SnapshotThread implements AutoCloseable {
             forgetReceived();
             try {
                 writer = operator == null
-                        ? SnapshotWriter.receive(dir, opener, zxid)
-                        : SnapshotWriter.receiveFile(dir, opener, zxid);
+                        ? SnapshotWriter.receive(dir, zxid)
+                        : SnapshotWriter.receiveFile(dir, zxid);
             } catch (IOException | RuntimeException e) {
                 failed(e);
             }
@@ -221,7 +218,7 @@ final class SnapshotThread implements AutoCloseable {
                 whole.seal();
                 Path file = dir.receivedFile(zxid);
                 DataDir.Numbered numbered = new DataDir.Numbered(file, zxid);
-                SnapshotReader reader = new SnapshotReader(options.hashSeed());
+                SnapshotReader reader = new SnapshotReader(dir.files(), options.hashSeed());
                 DataTree tree = (operator == null ? reader.load(numbered) : reader.loadUntrusted(numbered)).tree();
                 writer = null;
                 received = new Received(file, tree, zxid);
@@ -257,7 +254,7 @@ final class SnapshotThread implements AutoCloseable {
         received = null;
         if (old != null) {
             try {
-                Files.deleteIfExists(old.file());
+                dir.files().delete(old.file());
             } catch (IOException e) {
                 LOG.warn("cannot remove a received snapshot file={} cause={}", old.file(), e.toString());
             }
@@ -282,7 +279,7 @@ final class SnapshotThread implements AutoCloseable {
             switch (op.kind()) {
                 case SNAPSHOT_BEGIN -> {
                     ownZxid = ((StorageOp.SnapshotBegin) op).zxid();
-                    own = SnapshotWriter.begin(dir, opener, ownZxid, options.compress());
+                    own = SnapshotWriter.begin(dir, ownZxid, options.compress());
                 }
                 case SNAPSHOT_BYTES -> append(((StorageOp.SnapshotBytes) op).bytes());
                 case SNAPSHOT_COMMIT -> published = publish(((StorageOp.SnapshotCommit) op).digest());

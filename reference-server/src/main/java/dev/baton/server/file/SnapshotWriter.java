@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.zip.Adler32;
@@ -26,7 +25,6 @@ final class SnapshotWriter {
     private static final int SLICE_ZNODES = 4096;
 
     private final DataDir dir;
-    private final FileOpener opener;
     private final long zxid;
     private final @Nullable GZIPOutputStream gzip;
     private final Path tmp;
@@ -39,11 +37,10 @@ final class SnapshotWriter {
     private final OutputStream out;
 
     private SnapshotWriter(
-            DataDir dir, FileOpener opener, long zxid, boolean compress, boolean whole, Path tmp, FileChannel channel)
+            DataDir dir, long zxid, boolean compress, boolean whole, Path tmp, FileChannel channel)
             throws IOException {
         this.dir = dir;
         this.whole = whole;
-        this.opener = opener;
         this.zxid = zxid;
         this.tmp = tmp;
         this.channel = channel;
@@ -52,30 +49,30 @@ final class SnapshotWriter {
         this.out = new CheckedOutputStream(gzip == null ? file : gzip, adler);
     }
 
-    static SnapshotWriter begin(DataDir dir, FileOpener opener, long zxid, boolean compress) throws IOException {
-        return open(dir, opener, zxid, compress, false, dir.tmpSnapshotFile(zxid));
+    static SnapshotWriter begin(DataDir dir, long zxid, boolean compress) throws IOException {
+        return open(dir, zxid, compress, false, dir.tmpSnapshotFile(zxid));
     }
 
     /**
      * Creates a writer for a snapshot that another member sends. The file gets no digest: a snapshot from Apache
      * ZooKeeper can contain transactions after its zxid.
      */
-    static SnapshotWriter receive(DataDir dir, FileOpener opener, long zxid) throws IOException {
-        return open(dir, opener, zxid, false, false, dir.receivedFile(zxid));
+    static SnapshotWriter receive(DataDir dir, long zxid) throws IOException {
+        return open(dir, zxid, false, false, dir.receivedFile(zxid));
     }
 
     /** Creates a writer for a complete snapshot file that an operator sends. */
-    static SnapshotWriter receiveFile(DataDir dir, FileOpener opener, long zxid) throws IOException {
-        return open(dir, opener, zxid, false, true, dir.receivedFile(zxid));
+    static SnapshotWriter receiveFile(DataDir dir, long zxid) throws IOException {
+        return open(dir, zxid, false, true, dir.receivedFile(zxid));
     }
 
     private static SnapshotWriter open(
-            DataDir dir, FileOpener opener, long zxid, boolean compress, boolean whole, Path tmp) throws IOException {
-        FileChannel channel = opener.open(
+            DataDir dir, long zxid, boolean compress, boolean whole, Path tmp) throws IOException {
+        FileChannel channel = dir.files().open(
                 tmp, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
         try {
-            DataDir.restrict(tmp);
-            SnapshotWriter writer = new SnapshotWriter(dir, opener, zxid, compress, whole, tmp, channel);
+            dir.files().restrict(tmp);
+            SnapshotWriter writer = new SnapshotWriter(dir, zxid, compress, whole, tmp, channel);
             if (!whole) {
                 writer.header();
             }
@@ -87,8 +84,8 @@ final class SnapshotWriter {
     }
 
     /** Writes a whole tree that does not change meanwhile. */
-    static void write(DataDir dir, FileOpener opener, DataTree tree, long zxid, boolean compress) throws IOException {
-        SnapshotWriter writer = begin(dir, opener, zxid, compress);
+    static void write(DataDir dir, DataTree tree, long zxid, boolean compress) throws IOException {
+        SnapshotWriter writer = begin(dir, zxid, compress);
         TreeSnapshotter cursor = tree.beginSnapshot();
         WireWriter body = new WireWriter();
         boolean more = true;
@@ -153,12 +150,12 @@ final class SnapshotWriter {
             out.flush();
             channel.force(true);
         }
-        opener.rename(tmp, dir.snapshotFile(zxid, gzip != null));
-        opener.sync(dir.snapshots());
+        dir.files().rename(tmp, dir.snapshotFile(zxid, gzip != null));
+        dir.files().sync(dir.snapshots());
     }
 
     void abort() throws IOException {
         channel.close();
-        Files.deleteIfExists(tmp);
+        dir.files().delete(tmp);
     }
 }

@@ -10,7 +10,6 @@ import dev.baton.server.zab.log.Zxid;
 import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +44,12 @@ public final class StoredHistory {
 
     /** Returns the history in a data directory, which contains {@code version-2}. The directories can be equal. */
     public static StoredHistory in(Path dataDir, Path logDir) {
-        return new StoredHistory(new DataDir(dataDir, logDir));
+        return in(dataDir, logDir, FileOpener.REAL);
+    }
+
+    /** Returns the history in a data directory of another file system. */
+    public static StoredHistory in(Path dataDir, Path logDir, FileOpener files) {
+        return new StoredHistory(new DataDir(dataDir, logDir, files));
     }
 
     /**
@@ -55,7 +59,7 @@ public final class StoredHistory {
      *     lack the newest transactions
      */
     public static StoredHistory in(Path dataDir) throws IOException {
-        DataDir dir = new DataDir(dataDir, dataDir);
+        DataDir dir = new DataDir(dataDir, dataDir, FileOpener.REAL);
         List<DataDir.Numbered> snapshots = dir.snapshotFiles();
         // No log belongs to the snapshot that create() makes.
         long newest = snapshots.isEmpty() ? Zxid.NONE : snapshots.get(0).zxid();
@@ -71,7 +75,7 @@ public final class StoredHistory {
     public List<Snapshot> snapshots() throws IOException {
         List<Snapshot> whole = new ArrayList<>();
         for (DataDir.Numbered file : dir.snapshotFiles()) {
-            if (SnapshotReader.looksWhole(file)) {
+            if (SnapshotReader.looksWhole(dir.files(), file)) {
                 whole.add(0, new Snapshot(file.path(), file.zxid()));
             }
         }
@@ -85,7 +89,7 @@ public final class StoredHistory {
      */
     public static @Nullable StoredZnode find(Snapshot snapshot, String path) throws IOException {
         try {
-            return SnapshotReader.find(new DataDir.Numbered(snapshot.file(), snapshot.zxid()), path);
+            return SnapshotReader.find(FileOpener.REAL, new DataDir.Numbered(snapshot.file(), snapshot.zxid()), path);
         } catch (MalformedRecordException e) {
             throw new StorageException("Snapshot " + snapshot.file() + " is damaged: " + e.getMessage(), e);
         }
@@ -93,7 +97,7 @@ public final class StoredHistory {
 
     /** Returns the content of the file with the identity of the ensemble, or null if there is none. */
     public @Nullable EnsembleRecord ensemble() throws IOException {
-        return new EnsembleFile(dir.snapshots(), FileOpener.REAL).load();
+        return new EnsembleFile(dir).load();
     }
 
     /** Returns the names of the directories with replaced files. A new one means that the history has changed. */
@@ -110,9 +114,9 @@ public final class StoredHistory {
      */
     public void forEachEntry(long snapshotZxid, Predicate<byte[]> visitor) throws IOException {
         List<DataDir.Numbered> files = dir.logFilesFrom(snapshotZxid + 1);
-        long first = LogFiles.firstZxid(files);
+        long first = LogFiles.firstZxid(dir.files(), files);
         boolean older = first != Zxid.NONE && Long.compareUnsigned(first, snapshotZxid) <= 0;
-        try (LogFiles log = new LogFiles(files, older ? first - 1 : snapshotZxid)) {
+        try (LogFiles log = new LogFiles(dir.files(), files, older ? first - 1 : snapshotZxid)) {
             byte[] entry = log.next();
             while (entry != null && visitor.test(entry)) {
                 entry = log.next();
@@ -132,7 +136,7 @@ public final class StoredHistory {
         for (int i = candidates.size() - 1; i >= 0; i--) {
             Snapshot snapshot = candidates.get(i);
             try {
-                SnapshotReader.Loaded loaded = new SnapshotReader(DataTree.DEFAULT_HASH_SEED)
+                SnapshotReader.Loaded loaded = new SnapshotReader(dir.files(), DataTree.DEFAULT_HASH_SEED)
                         .load(new DataDir.Numbered(snapshot.file(), snapshot.zxid()));
                 // A snapshot of Apache's server can contain transactions after the zxid in its name.
                 if (loaded.digestZxid() <= zxid && loaded.digestMatches()) {
@@ -203,14 +207,14 @@ public final class StoredHistory {
      *     and the earlier ones
      */
     public static void create(Path dataDir, DataTree tree, long epoch, EnsembleRecord ensemble) throws IOException {
-        DataDir dir = new DataDir(dataDir, dataDir);
-        if (Files.exists(dir.snapshots())) {
+        DataDir dir = new DataDir(dataDir, dataDir, FileOpener.REAL);
+        if (dir.files().exists(dir.snapshots())) {
             throw new StorageException(dir.snapshots() + " exists. Choose another directory, or remove it.");
         }
         dir.create();
-        new EpochFiles(dir.snapshots(), FileOpener.REAL).set(epoch, epoch);
-        new EnsembleFile(dir.snapshots(), FileOpener.REAL).save(ensemble);
+        new EpochFiles(dir).set(epoch, epoch);
+        new EnsembleFile(dir).save(ensemble);
         long zxid = Zxid.of(epoch, 0);
-        SnapshotWriter.write(dir, FileOpener.REAL, tree, zxid, false);
+        SnapshotWriter.write(dir, tree, zxid, false);
     }
 }

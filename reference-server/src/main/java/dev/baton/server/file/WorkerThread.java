@@ -1,10 +1,10 @@
 package dev.baton.server.file;
 
 import java.io.IOException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -14,19 +14,19 @@ import java.util.function.Consumer;
  * <p>After a task has failed with an unhandled error, the thread runs no further task. A later task could publish a
  * file that lacks the result of the failed one.
  */
-final class WorkerThread implements AutoCloseable {
+final class WorkerThread implements Worker {
     private static final long KEEP_SECONDS = 30;
     private static final long CLOSE_SECONDS_MAX = 60;
 
-    private final ThreadPoolExecutor executor;
+    private final ScheduledThreadPoolExecutor executor;
     private final Consumer<Throwable> onError;
     private volatile boolean failed;
 
     /** @param onError receives the first error that a task did not handle */
     WorkerThread(String name, Consumer<Throwable> onError) {
         this.onError = onError;
-        executor = new ThreadPoolExecutor(
-                1, 1, KEEP_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> daemon(name, work));
+        executor = new ScheduledThreadPoolExecutor(1, work -> daemon(name, work));
+        executor.setKeepAliveTime(KEEP_SECONDS, TimeUnit.SECONDS);
         executor.allowCoreThreadTimeOut(true);
     }
 
@@ -36,9 +36,14 @@ final class WorkerThread implements AutoCloseable {
         return thread;
     }
 
-    /** Queues a task. */
-    void execute(Runnable work) {
+    @Override
+    public void execute(Runnable work) {
         executor.execute(() -> run(work));
+    }
+
+    @Override
+    public void repeat(long intervalNanos, Runnable work) {
+        Future<?> unused = executor.scheduleWithFixedDelay(() -> run(work), 0, intervalNanos, TimeUnit.NANOSECONDS);
     }
 
     private void run(Runnable work) {
@@ -53,15 +58,11 @@ final class WorkerThread implements AutoCloseable {
         }
     }
 
-    /**
-     * Waits until the thread has finished all tasks that are queued now.
-     *
-     * @throws IOException if a task has failed with an error
-     */
-    void awaitQueued() throws IOException {
+    @Override
+    public void awaitQueued() throws IOException {
         try {
-            executor.submit(() -> failed).get();
-        } catch (InterruptedException | ExecutionException | RejectedExecutionException e) {
+            CompletableFuture.runAsync(() -> {}, executor).join();
+        } catch (RejectedExecutionException e) {
             throw new IOException("the thread does not answer", e);
         }
         if (failed) {
@@ -69,7 +70,6 @@ final class WorkerThread implements AutoCloseable {
         }
     }
 
-    /** Runs the queued tasks, then ends the thread. */
     @Override
     public void close() {
         executor.shutdown();

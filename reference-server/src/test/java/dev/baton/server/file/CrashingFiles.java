@@ -59,9 +59,9 @@ final class CrashingFiles implements FileOpener {
     }
 
     @Override
-    public void delete(Path file) throws IOException {
+    public boolean delete(Path file) throws IOException {
         step("delete " + file.getFileName());
-        FileOpener.super.delete(file);
+        return FileOpener.super.delete(file);
     }
 
     @Override

@@ -72,13 +72,11 @@ class DamagedLogTest {
 
     /** Recovers the files without the threads of a storage. */
     private RecoveredState recover() throws IOException {
-        DataDir files = new DataDir(dir, dir);
+        DataDir files = new DataDir(dir, dir, FileOpener.REAL);
         return new Recovery(
                         files,
                         Disks.options(dir),
-                        FileOpener.REAL,
-                        new EpochFiles(files.snapshots(), FileOpener.REAL),
-                        new EnsembleFile(files.snapshots(), FileOpener.REAL))
+                        new EpochFiles(files), new EnsembleFile(files))
                 .run();
     }
 
@@ -195,9 +193,9 @@ class DamagedLogTest {
         byte[] damaged = afterBatch.get(BATCHES - 1).clone();
         damaged[LogFormat.HEADER_BYTES + 50] ^= 1;
         Files.write(log, damaged);
-        DataDir files = new DataDir(dir, dir);
+        DataDir files = new DataDir(dir, dir, FileOpener.REAL);
 
-        assertThatThrownBy(() -> new HistoryRewriter(files, Disks.options(dir), FileOpener.REAL).cut(last() - 1, false))
+        assertThatThrownBy(() -> new HistoryRewriter(files, Disks.options(dir)).cut(last() - 1, false))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("cannot be cut");
         assertThat(log).hasBinaryContent(damaged);

@@ -2,6 +2,8 @@ package dev.baton.server.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.channels.FileChannel;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
@@ -14,14 +16,19 @@ class DiskSpaceTest {
 
     private final DiskSpace space = new DiskSpace(
             Path.of("/log"),
-            new DiskSpace.Disk() {
+            new FileOpener() {
                 @Override
-                public long totalBytes() {
+                public FileChannel open(Path path, OpenOption... options) {
+                    throw new UnsupportedOperationException();
+                }
+
+                @Override
+                public long totalBytes(Path dir) {
                     return 1_000;
                 }
 
                 @Override
-                public long freeBytes() {
+                public long freeBytes(Path dir) {
                     return freeBytes;
                 }
             },

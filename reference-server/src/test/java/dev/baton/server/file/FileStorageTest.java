@@ -58,7 +58,7 @@ class FileStorageTest {
     private List<byte[]> entriesOf(byte[] log) throws IOException {
         Path copy = Files.write(dir.resolve("copy"), log);
         List<byte[]> entries = new ArrayList<>();
-        try (LogFiles in = new LogFiles(List.of(new DataDir.Numbered(copy, 1)), 0)) {
+        try (LogFiles in = new LogFiles(FileOpener.REAL, List.of(new DataDir.Numbered(copy, 1)), 0)) {
             for (byte[] entry = in.next(); entry != null; entry = in.next()) {
                 entries.add(entry);
             }

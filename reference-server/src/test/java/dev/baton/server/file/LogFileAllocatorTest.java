@@ -23,12 +23,13 @@ class LogFileAllocatorTest {
     private final FaultyDisk disk = new FaultyDisk();
     private LogFileAllocator allocator;
     private long zxid;
+    private volatile long nowNanos;
 
     @BeforeEach
     void create() throws IOException {
-        DataDir data = new DataDir(dir, dir);
+        DataDir data = new DataDir(dir, dir, disk.opener());
         data.create();
-        allocator = new LogFileAllocator(data, disk.opener(), PREALLOC_BYTES, worker, 0);
+        allocator = new LogFileAllocator(data, PREALLOC_BYTES, worker, () -> nowNanos);
     }
 
     @AfterEach
@@ -73,6 +74,7 @@ class LogFileAllocatorTest {
         awaitWorker();
         assertThat(allocator.hasSpare()).isFalse();
         disk.bytesLeft.set(Long.MAX_VALUE);
+        nowNanos = LogFileAllocator.RETRY_NANOS;
         allocator.prepareNext();
         awaitWorker();
         assertThat(allocator.hasSpare()).isTrue();

@@ -233,7 +233,7 @@ class RecoveryTest {
     @Test
     void anEpochWithoutASnapshotIsRefused() throws IOException {
         Disks.write(dir, 0);
-        new EpochFiles(Disks.versionDir(dir), FileOpener.REAL).set(5, 5);
+        new EpochFiles(new DataDir(dir, dir, FileOpener.REAL)).set(5, 5);
         Files.delete(Disks.versionDir(dir).resolve("snapshot.0"));
 
         assertThatThrownBy(() -> Disks.recover(dir))

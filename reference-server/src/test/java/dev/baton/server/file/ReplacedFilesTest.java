@@ -41,8 +41,8 @@ class ReplacedFilesTest {
         assertThat(aside()).singleElement().satisfies(log -> {
             assertThat(log).hasFileName("log.6");
             List<DataDir.Numbered> files = List.of(new DataDir.Numbered(log, 6));
-            assertThat(LogFiles.firstZxid(files)).isEqualTo(6);
-            try (LogFiles in = new LogFiles(files, 5)) {
+            assertThat(LogFiles.firstZxid(FileOpener.REAL, files)).isEqualTo(6);
+            try (LogFiles in = new LogFiles(FileOpener.REAL, files, 5)) {
                 for (long zxid = 6; zxid <= 8; zxid++) {
                     assertThat(in.next()).isEqualTo(Entries.create(zxid));
                 }
@@ -56,7 +56,7 @@ class ReplacedFilesTest {
     @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void copiesRecordsWhileTheLogLosesTheZerosAtItsEnd() throws IOException {
         Disks.write(dir, 8);
-        DataDir data = new DataDir(dir, dir);
+        DataDir data = new DataDir(dir, dir, FileOpener.REAL);
         Path log = data.logFile(1);
         long end = Files.size(log);
         CheckedChannel.Disk disk = new CheckedChannel.Disk() {
@@ -76,9 +76,9 @@ class ReplacedFilesTest {
         try (FileChannel channel = FileChannel.open(log, StandardOpenOption.WRITE)) {
             channel.write(ByteBuffer.allocate(1), end + (1 << 20));
         }
-        new ReplacedFiles(data, disk.opener(), 5).copyTail(log, LogFormat.HEADER_BYTES, 1);
+        new ReplacedFiles(new DataDir(dir, dir, disk.opener()), 5).copyTail(log, LogFormat.HEADER_BYTES, 1);
         assertThat(aside()).singleElement().satisfies(copy -> {
-            try (LogFiles in = new LogFiles(List.of(new DataDir.Numbered(copy, 1)), 0)) {
+            try (LogFiles in = new LogFiles(FileOpener.REAL, List.of(new DataDir.Numbered(copy, 1)), 0)) {
                 for (long zxid = 1; zxid <= 8; zxid++) {
                     assertThat(in.next()).isEqualTo(Entries.create(zxid));
                 }
@@ -94,11 +94,11 @@ class ReplacedFilesTest {
 
     @Test
     void aPurgeRemovesWhatWasReplacedBeforeTheOldestSnapshotThatStays() throws IOException {
-        DataDir data = new DataDir(dir, dir);
+        DataDir data = new DataDir(dir, dir, FileOpener.REAL);
         data.create();
         for (long zxid : new long[] {5, 9}) {
             Path old = Files.writeString(Disks.versionDir(dir).resolve("log.1"), "x");
-            new ReplacedFiles(data, FileOpener.REAL, zxid).move(old);
+            new ReplacedFiles(data, zxid).move(old);
         }
         ReplacedFiles.purge(data, 9);
         assertThat(aside())
@@ -109,7 +109,7 @@ class ReplacedFilesTest {
     @Test
     void aDirectoryRemembersItsEnsemble() throws IOException {
         Files.createDirectories(Disks.versionDir(dir));
-        EnsembleFile file = new EnsembleFile(Disks.versionDir(dir), FileOpener.REAL);
+        EnsembleFile file = new EnsembleFile(new DataDir(dir, dir, FileOpener.REAL));
         assertThat(file.load()).isNull();
         List<EnsembleRecord> records = List.of(
                 EnsembleRecord.NONE,

@@ -92,13 +92,13 @@ class StoredHistoryTest {
 
         RandomHistory(Path root, Random random) {
             this.root = root;
-            this.files = new DataDir(root, root);
+            this.files = new DataDir(root, root, QUICK);
             this.random = random;
         }
 
         void write() throws IOException {
             files.create();
-            SnapshotWriter.write(files, QUICK, tree, 0, false);
+            SnapshotWriter.write(files, tree, 0, false);
             states.put(0L, Map.of());
             int count = 1 + random.nextInt(TXNS_MAX);
             for (int i = 0; i < count; i++) {
@@ -112,7 +112,7 @@ class StoredHistoryTest {
                 states.put(zxid, Map.copyOf(model));
                 if (random.nextInt(20) == 0) {
                     endLog();
-                    SnapshotWriter.write(files, QUICK, tree, zxid, random.nextBoolean());
+                    SnapshotWriter.write(files, tree, zxid, random.nextBoolean());
                 }
             }
             endLog();

@@ -14,7 +14,7 @@ import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.context.ViolationError;
 import dev.baton.simulation.disk.ChainedLog;
-import dev.baton.simulation.disk.SimDisk;
+import dev.baton.simulation.disk.DiskCopy;
 import dev.baton.wire.io.WireReader;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -62,7 +62,7 @@ public final class HistoryChecker {
     private boolean localSessions;
 
     /** @param disks returns the disk of a voter for its number */
-    public HistoryChecker(SimContext context, QuorumVerifier quorum, LongFunction<SimDisk> disks) {
+    public HistoryChecker(SimContext context, QuorumVerifier quorum, LongFunction<StorageChecker> disks) {
         this(context, quorum, disks, ZnodeHistory.RECIPES);
     }
 
@@ -70,7 +70,7 @@ public final class HistoryChecker {
      * @param free prefix of the paths to which clients may write any data; on other paths, a value that is written
      *     twice is a fault
      */
-    public HistoryChecker(SimContext context, QuorumVerifier quorum, LongFunction<SimDisk> disks, String free) {
+    public HistoryChecker(SimContext context, QuorumVerifier quorum, LongFunction<StorageChecker> disks, String free) {
         this.paths = new ZnodeHistory(tree, free);
         this.context = context;
         this.listInForce = new ListInForce(quorum, disks);
@@ -122,7 +122,7 @@ public final class HistoryChecker {
     }
 
     /** Returns whether the ensemble must survive it if a member returns with this older content of its disk. */
-    public boolean survives(long member, SimDisk.Copy content) {
+    public boolean survives(long member, DiskCopy content) {
         return listInForce.survives(member, content);
     }
 
@@ -139,7 +139,7 @@ public final class HistoryChecker {
      * epoch whose leader no quorum has followed proves nothing. Older transactions may be committed without the members
      * that took part in it.
      */
-    public void onRecovered(int member, SimDisk disk) {
+    public void onRecovered(int member, StorageChecker disk) {
         if (stopped) {
             return;
         }
@@ -148,7 +148,7 @@ public final class HistoryChecker {
                 "I4",
                 "member %s has come back without something that it had reported: %s",
                 member,
-                disk.copy().end());
+                disk.durableEnd());
         long epoch = disk.durableCurrentEpoch();
         Map.Entry<Long, Long> before = lastOfEpoch.lowerEntry(epoch);
         if (before == null || !leaderOfEpoch.containsKey(epoch)) {
@@ -179,7 +179,7 @@ public final class HistoryChecker {
      * slow leader may learn late that a quorum had its history. If a later epoch has replaced it by then, its history
      * is a prefix of the committed one.
      */
-    public void onEstablished(int member, long epoch, SimDisk disk) {
+    public void onEstablished(int member, long epoch, StorageChecker disk) {
         if (stopped) {
             return;
         }
@@ -211,7 +211,7 @@ public final class HistoryChecker {
      * Checks I2, I6 and I7: what a member reports as committed is committed for all members, and never less than
      * before.
      */
-    public void onCommitted(int member, boolean leads, long committed, SimDisk disk) {
+    public void onCommitted(int member, boolean leads, long committed, StorageChecker disk) {
         long before = committedOf.getOrDefault(member, 0L);
         if (stopped || committed == before || committed <= 0) {
             return;

@@ -8,7 +8,7 @@ import dev.baton.server.zab.identity.EnsembleRecord;
 import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.simulation.context.ViolationError;
-import dev.baton.simulation.disk.SimDisk;
+import dev.baton.simulation.disk.DiskCopy;
 import java.util.function.LongFunction;
 
 /**
@@ -17,11 +17,11 @@ import java.util.function.LongFunction;
  * of the old list and a quorum of the new one must have the history up to there on disk.
  */
 final class ListInForce {
-    private final LongFunction<SimDisk> disks;
+    private final LongFunction<StorageChecker> disks;
     private QuorumVerifier quorum;
 
     /** @param disks returns the disk of a member for its number */
-    ListInForce(QuorumVerifier first, LongFunction<SimDisk> disks) {
+    ListInForce(QuorumVerifier first, LongFunction<StorageChecker> disks) {
         this.quorum = first;
         this.disks = disks;
     }
@@ -47,7 +47,7 @@ final class ListInForce {
     }
 
     /** Takes the list with which a leader begins its epoch, if the members' files contain the lists. */
-    void onEstablished(int leader, long epoch, SimDisk disk) {
+    void onEstablished(int leader, long epoch, StorageChecker disk) {
         EnsembleRecord stored = disk.ensemble();
         String text = stored.proposed().isEmpty() ? stored.members() : stored.proposed();
         QuorumVerifier next = text.isEmpty()
@@ -70,7 +70,7 @@ final class ListInForce {
      * Returns whether the ensemble must survive it if a member returns with this older content of its disk. Every other
      * voter must know that the member has had more, and must have everything itself.
      */
-    boolean survives(long member, SimDisk.Copy content) {
+    boolean survives(long member, DiskCopy content) {
         return quorum.isVoter(member)
                 && quorum.voters().stream()
                         .filter(voter -> voter != member)
@@ -84,7 +84,7 @@ final class ListInForce {
      * report nothing assumes that it had data, and reports that.
      */
     boolean hasWhatOthersHeard(long member) {
-        HistoryEnd end = disks.apply(member).copy().end();
+        HistoryEnd end = disks.apply(member).durableEnd();
         return end.epoch() == 0
                 || quorum.voters().stream()
                         .allMatch(voter -> reportedOn(voter, member).compareTo(end) <= 0);

@@ -78,19 +78,6 @@ public final class ChainedLog {
         entries.subList(firstAfter(zxid), entries.size()).clear();
     }
 
-    /** Removes the entries up to {@code zxid}, which becomes the base. */
-    public void forgetUpTo(long zxid) {
-        long chain = chainAt(zxid);
-        if (chain == UNKNOWN) {
-            return;
-        }
-        int gone = firstAfter(zxid);
-        entries.subList(0, gone).clear();
-        System.arraycopy(chains, gone, chains, 0, entries.size());
-        baseZxid = zxid;
-        baseChain = chain;
-    }
-
     /** Removes all entries. A snapshot at {@code zxid} replaces them. */
     public void reset(long zxid, long chain) {
         entries.clear();
@@ -105,12 +92,6 @@ public final class ChainedLog {
         chains = other.chains.clone();
         baseZxid = other.baseZxid;
         baseChain = other.baseChain;
-    }
-
-    /** Returns the zxid of the entry before {@code zxid}, or the base. */
-    public long zxidBefore(long zxid) {
-        int index = firstAfter(zxid - 1) - 1;
-        return index < 0 ? baseZxid : entries.get(index).zxid();
     }
 
     private int indexOf(long zxid) {

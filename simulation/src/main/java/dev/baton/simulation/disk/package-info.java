@@ -1,6 +1,6 @@
 /**
- * The disk of one member. It simulates the storage interface: which of the requested operations survive a crash. The
- * tests of the reference server check the bytes inside files.
+ * The disk of one member. It simulates only the device: which bytes and names survive a power cut, how long a sync
+ * takes, and errors. The storage on it is the production code.
  */
 @NullMarked
 package dev.baton.simulation.disk;

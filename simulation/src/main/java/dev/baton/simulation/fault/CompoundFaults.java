@@ -1,9 +1,11 @@
 package dev.baton.simulation.fault;
 
+import dev.baton.server.statemachine.Server;
+import dev.baton.server.zab.StorageOp;
 import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SimContext;
-import dev.baton.simulation.disk.SimDisk;
+import dev.baton.simulation.disk.DiskCopy;
 import dev.baton.simulation.net.Host;
 import dev.baton.simulation.net.Network;
 import dev.baton.simulation.process.SimServer;
@@ -108,7 +110,7 @@ final class CompoundFaults {
             start(server);
             server.onEpochs(epochs -> {
                 int life = server.incarnation();
-                if (epochs.current() > server.disk().durableCurrentEpoch()) {
+                if (epochs.current() > server.stored().durableCurrentEpoch()) {
                     unlessHealed(behindNanos, () -> {
                         if (server.incarnation() == life) {
                             server.losePower();
@@ -137,7 +139,7 @@ final class CompoundFaults {
             if (server != away) {
                 server.onEpochs(epochs -> {
                     if (server.isPretender()
-                            && epochs.accepted() > server.disk().durableAcceptedEpoch()) {
+                            && epochs.accepted() > server.stored().durableAcceptedEpoch()) {
                         servers.forEach(each -> each.onEpochs(ordered -> {}));
                         muteUntilDurable(server, epochs.accepted(), () -> fall(away, server, rounds));
                     }
@@ -153,7 +155,7 @@ final class CompoundFaults {
                 servers.stream().filter(other -> other != server).toList();
         others.forEach(other -> network.cut(server, other));
         int life = server.incarnation();
-        look(() -> server.incarnation() != life || server.disk().durableAcceptedEpoch() >= epoch, () -> {
+        look(() -> server.incarnation() != life || server.stored().durableAcceptedEpoch() >= epoch, () -> {
             if (server.incarnation() == life) {
                 then.run();
             }
@@ -187,6 +189,18 @@ final class CompoundFaults {
         }
     }
 
+    /** Takes several snapshots, and then deletes the older files. Members that were away need a snapshot afterwards. */
+    void purge(SimServer server) {
+        int count = StorageOp.Purge.SNAPSHOTS_KEPT_MIN + 1;
+        for (int i = 0; i < count; i++) {
+            unlessHealed(i * tickNanos / 2, () -> server.whenAwake(() -> server.step(Server::takeSnapshot)));
+        }
+        unlessHealed(count * tickNanos / 2, () -> server.whenAwake(() -> {
+            context.reached(CoveragePoint.FAULT_PURGE);
+            server.purge();
+        }));
+    }
+
     /**
      * Stops some members, so that they miss transactions. Then all processes end, and the target returns with another
      * disk. Together with the stopped members it is a quorum, but the ensemble must wait for the rest.
@@ -194,13 +208,13 @@ final class CompoundFaults {
      * @param old whether the target returns with a copy from an earlier epoch, and not with a new disk
      */
     void replaceDisk(SimServer target, long awayNanos, boolean old) {
-        SimDisk.Copy content = SimDisk.empty();
+        DiskCopy content = DiskCopy.empty();
         if (old) {
             servers.forEach(SimServer::crash);
-            content = target.disk().copy();
             servers.forEach(CompoundFaults::start);
+            content = target.stored().copy(target.disk());
         }
-        SimDisk.Copy next = content;
+        DiskCopy next = content;
         List<SimServer> first = smallestQuorumWith(target);
         unlessHealed(
                 old ? tickNanos * 8 : 0,
@@ -209,7 +223,7 @@ final class CompoundFaults {
             servers.forEach(SimServer::crash);
             if (target.historyChecker().survives(target.address(), next)) {
                 context.reached(old ? CoveragePoint.FAULT_OLD_DISK : CoveragePoint.FAULT_NEW_DISK);
-                target.disk().replace(next);
+                target.replaceDisk(next);
             }
             first.forEach(CompoundFaults::start);
         });

@@ -273,17 +273,7 @@ public final class FaultInjector {
                 reached(CoveragePoint.FAULT_SYNC_ERROR);
                 server.disk().failSync();
             }
-            default -> purge(server);
-        }
-    }
-
-    private void purge(SimServer server) {
-        if (server.isServing()) {
-            long zxid = server.view().digest().zxid();
-            if (server.disk().keepOnlySnapshotAt(zxid)) {
-                reached(CoveragePoint.FAULT_PURGE);
-                server.step(machine -> machine.purged(zxid));
-            }
+            default -> compoundFaults.purge(server);
         }
     }
 

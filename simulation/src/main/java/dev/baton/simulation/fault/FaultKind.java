@@ -47,7 +47,7 @@ public enum FaultKind {
     DISK_FULL(2),
     WRITE_ERROR(2),
     SYNC_ERROR(3),
-    /** An operator keeps one snapshot and deletes the rest. */
+    /** An operator takes snapshots and deletes the older files. */
     PURGE(4),
     /** The wall clock jumps by this number of seconds, forward or back. */
     WALL_JUMP(2),

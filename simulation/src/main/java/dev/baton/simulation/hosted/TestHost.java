@@ -74,7 +74,7 @@ public final class TestHost implements SimCluster {
                 0,
                 "version=0");
         historyChecker = new HistoryChecker(
-                context, membership.quorum(), sid -> member(sid).disk(), "/");
+                context, membership.quorum(), sid -> member(sid).stored(), "/");
         for (int sid = 1; sid <= MEMBERS; sid++) {
             ServerConfig config = ServerConfig.standalone(SessionPasswords.apacheCompatible())
                     .withSessions(new SessionPolicy(TICK_MILLIS, SESSION_MILLIS_MIN, SESSION_MILLIS_MAX))

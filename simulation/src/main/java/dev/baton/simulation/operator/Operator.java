@@ -8,7 +8,7 @@ import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
-import dev.baton.simulation.disk.SimDisk;
+import dev.baton.simulation.disk.DiskCopy;
 import dev.baton.simulation.net.Network;
 import dev.baton.simulation.process.SimServer;
 import java.util.ArrayDeque;
@@ -233,10 +233,10 @@ public final class Operator {
      */
     private void replaceDisk(long member) {
         stop(member);
-        if (historyChecker.survives(member, SimDisk.empty())) {
+        if (historyChecker.survives(member, DiskCopy.empty())) {
             context.print("op", "replaces the disk of " + member);
             context.reached(CoveragePoint.MEMBERS_DISK_REPLACED);
-            machine(member).disk().replace(SimDisk.empty());
+            machine(member).replaceDisk(DiskCopy.empty());
         }
         configure(member, historyChecker.quorum().voters());
         start(member);
@@ -280,7 +280,7 @@ public final class Operator {
     /** Gives a machine an empty disk, or leaves it the old data if a former member ran there. */
     private void renew(long machine, SortedSet<Long> members) {
         if (!members.contains(machine) && random.oneIn(2)) {
-            machine(machine).disk().replace(SimDisk.empty());
+            machine(machine).replaceDisk(DiskCopy.empty());
         }
     }
 

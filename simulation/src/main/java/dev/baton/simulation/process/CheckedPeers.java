@@ -6,10 +6,10 @@ import dev.baton.server.zab.EnsembleConfigChange;
 import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.log.Zxid;
+import dev.baton.simulation.check.StorageChecker;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.ViolationError;
 import dev.baton.simulation.disk.ChainedLog;
-import dev.baton.simulation.disk.SimDisk;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the messages to other members before the production transport sends them. */
@@ -91,7 +91,7 @@ final class CheckedPeers implements PeerConnections {
 
     /** Checks I4 and I6 before the message goes out: it promises nothing that a crash could undo. */
     private void checkPromises(PeerMessage message) {
-        SimDisk disk = server.disk();
+        StorageChecker disk = server.stored();
         switch (message.kind()) {
             case ACK -> {
                 long zxid = ((PeerMessage.Ack) message).zxid();

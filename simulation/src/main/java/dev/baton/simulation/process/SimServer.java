@@ -1,6 +1,7 @@
 package dev.baton.simulation.process;
 
 import dev.baton.server.driver.Halt;
+import dev.baton.server.file.FileStorageOptions;
 import dev.baton.server.statemachine.ClientChannel;
 import dev.baton.server.statemachine.ClientClose;
 import dev.baton.server.statemachine.CloseReason;
@@ -8,7 +9,6 @@ import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerEvents;
 import dev.baton.server.statemachine.ServerView;
-import dev.baton.server.storage.StorageListener;
 import dev.baton.server.zab.EnsembleConfigChange;
 import dev.baton.server.zab.Severity;
 import dev.baton.server.zab.StorageOp;
@@ -17,12 +17,14 @@ import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.simulation.check.HistoryChecker;
+import dev.baton.simulation.check.StorageChecker;
 import dev.baton.simulation.context.CoveragePoint;
+import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.context.ViolationError;
 import dev.baton.simulation.disk.ChainedLog;
-import dev.baton.simulation.disk.DiskOwner;
-import dev.baton.simulation.disk.SimDisk;
+import dev.baton.simulation.disk.DiskCopy;
+import dev.baton.simulation.disk.SimFiles;
 import dev.baton.simulation.net.Connection;
 import dev.baton.simulation.net.Host;
 import dev.baton.simulation.net.Network;
@@ -40,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * One member: its machine with the disk and the clock, and its process. The process is the production server on
  * simulated sockets. This class starts it, ends it, and checks what it does.
  */
-public final class SimServer implements SocketOwner, DiskOwner {
+public final class SimServer implements SocketOwner {
     /** The last role that the member has reported. */
     private record Role(PeerState role, ZabPhase phase) {}
 
@@ -52,7 +54,10 @@ public final class SimServer implements SocketOwner, DiskOwner {
     private final SimContext context;
     private final ConfigFile configFile;
     private final int number;
-    private final SimDisk disk;
+    private final SimFiles disk;
+    private final StorageChecker stored;
+    private final FileStorageOptions storageOptions;
+    private final SeededRandom crashes;
     private final ProcessClock clock;
     private final PausedInput pausedInput;
     private final ServerEvents events = new Events();
@@ -87,7 +92,10 @@ public final class SimServer implements SocketOwner, DiskOwner {
         this.context = cluster.context();
         this.configFile = new ConfigFile(config);
         this.number = number;
-        disk = new SimDisk(context, this, number, diskLatencyMaxNanos);
+        disk = new SimFiles(context, number, diskLatencyMaxNanos);
+        stored = new StorageChecker(number, () -> SimStorage.ensembleOn(disk));
+        storageOptions = SimStorage.options(context.chance("storage " + number));
+        crashes = context.chance("crashes " + number);
         clock = new ProcessClock(context);
         pausedInput = new PausedInput(context);
     }
@@ -109,8 +117,22 @@ public final class SimServer implements SocketOwner, DiskOwner {
         return incarnation;
     }
 
-    public SimDisk disk() {
+    public SimFiles disk() {
         return disk;
+    }
+
+    /** Returns what the member has submitted to its storage, and what is durable. */
+    public StorageChecker stored() {
+        return stored;
+    }
+
+    FileStorageOptions storageOptions() {
+        return storageOptions;
+    }
+
+    /** Returns whether the running process has begun a snapshot that has not ended. */
+    public boolean hasOpenSnapshot() {
+        return running().storage.hasOpenSnapshot();
     }
 
     /** Returns the history of the ensemble. */
@@ -194,7 +216,7 @@ public final class SimServer implements SocketOwner, DiskOwner {
         ServerProcess started = new ServerProcess(
                 this, config, clock, cluster.network(), context.chance("sockets " + number + " " + incarnation));
         process = started;
-        cluster.historyChecker().onRecovered(number, disk);
+        cluster.historyChecker().onRecovered(number, stored);
         handle(started::start);
     }
 
@@ -220,11 +242,22 @@ public final class SimServer implements SocketOwner, DiskOwner {
         actionsUntilCrash = -1;
         epochs = ordered -> {};
         pausedInput.forget();
-        disk.crash();
+        running().storage.crash(silently, crashes);
         running().loop.end();
         cluster.network().dropAll(this, silently);
         cluster.historyChecker().onCrash(number);
         context.print("m" + number, "ends");
+    }
+
+    /** Replaces the disk of a stopped process. */
+    public void replaceDisk(DiskCopy content) {
+        disk.replace(content.files());
+        stored.onReplaced(content);
+    }
+
+    /** Lets the running process delete as many files as an operator can allow. */
+    public void purge() {
+        running().storage.purge();
     }
 
     /** Pauses the process, while the simulation goes on. */
@@ -338,11 +371,6 @@ public final class SimServer implements SocketOwner, DiskOwner {
         });
     }
 
-    @Override
-    public void onDisk(Consumer<StorageListener> report) {
-        whenAwake(() -> handle(() -> running().storage.report(report)));
-    }
-
     /** Receives the end of the state machine. */
     void onHalt(Halt halt) {
         if (halt.cause() != null) {
@@ -402,7 +430,7 @@ public final class SimServer implements SocketOwner, DiskOwner {
     private void recordCommits(boolean leads) {
         ServerView.EnsembleStats stats = stats();
         mode = stats.mode();
-        cluster.historyChecker().onCommitted(number, leads, stats.committedZxid(), disk);
+        cluster.historyChecker().onCommitted(number, leads, stats.committedZxid(), stored);
     }
 
     /** Stores a changed list of members in the configuration file. */
@@ -445,33 +473,32 @@ public final class SimServer implements SocketOwner, DiskOwner {
 
     /** Tells another member which history the next snapshot represents. The bytes of a snapshot do not say this. */
     void announceSnapshot(long peer, long zxid) {
-        cluster.member(peer).announced.put(zxid, disk.ordered().chainAt(zxid));
+        cluster.member(peer).announced.put(zxid, stored.ordered().chainAt(zxid));
     }
 
-    long announcedChain(long zxid) {
-        return announced.getOrDefault(zxid, ChainedLog.UNKNOWN);
-    }
-
-    void submit(StorageOp op) {
+    /** Records and checks an operation of the storage. Returns whether the process lives to submit it. */
+    boolean beforeStorage(StorageOp op) {
         beforeOutput();
         if (!survivesOutput()) {
-            return;
+            return false;
         }
         print(op);
         if (op.kind() == StorageOp.Kind.APPEND) {
-            long zxidBefore = disk.ordered().lastZxid();
-            long chainBefore = disk.ordered().lastChain();
+            long zxidBefore = stored.ordered().lastZxid();
+            long chainBefore = stored.ordered().lastChain();
             StorageOp.Append append = (StorageOp.Append) op;
             cluster.historyChecker().onOrdered(new LogEntry(append.zxid(), append.entry()), zxidBefore, chainBefore);
         } else if (op.kind() == StorageOp.Kind.TRUNCATE) {
             if (!cluster.historyChecker()
-                    .isDecided(disk.ordered().lastZxid(), disk.ordered().lastChain())) {
+                    .isDecided(stored.ordered().lastZxid(), stored.ordered().lastChain())) {
                 context.reached(CoveragePoint.UNDECIDED_TAIL_CUT);
             }
         } else if (op.kind() == StorageOp.Kind.SET_EPOCHS) {
             epochs.accept((StorageOp.SetEpochs) op);
         }
-        disk.submit(op);
+        long zxid = op instanceof StorageOp.InstallSnapshot install ? install.zxid() : -1;
+        stored.onSubmitted(op, announced.getOrDefault(zxid, ChainedLog.UNKNOWN));
+        return up;
     }
 
     // ---- coverage and checks ----
@@ -557,7 +584,7 @@ public final class SimServer implements SocketOwner, DiskOwner {
         if (next.phase() == ZabPhase.BROADCAST) {
             comingUp = false;
             if (next.role() == PeerState.LEADING) {
-                cluster.historyChecker().onEstablished(number, epoch, disk);
+                cluster.historyChecker().onEstablished(number, epoch, stored);
             } else if (next.role() == PeerState.OBSERVING) {
                 context.reached(CoveragePoint.OBSERVER_SERVED);
             }

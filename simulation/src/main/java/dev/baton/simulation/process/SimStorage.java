@@ -1,138 +1,303 @@
 package dev.baton.simulation.process;
 
-import dev.baton.server.driver.StorageCompletions;
+import dev.baton.server.file.FileStorage;
+import dev.baton.server.file.FileStorageOptions;
+import dev.baton.server.file.StoredHistory;
+import dev.baton.server.file.Worker;
 import dev.baton.server.storage.LogCursor;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.Storage;
 import dev.baton.server.storage.StorageException;
 import dev.baton.server.storage.StorageListener;
+import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.StorageOp;
-import dev.baton.server.zab.log.LogEntry;
+import dev.baton.server.zab.identity.EnsembleRecord;
 import dev.baton.simulation.context.CoveragePoint;
+import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.ViolationError;
-import dev.baton.simulation.disk.SimDisk;
-import dev.baton.simulation.disk.SnapshotBodies;
-import dev.baton.wire.io.WireWriter;
-import java.util.Iterator;
+import dev.baton.simulation.disk.SimFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.List;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
 
-/** The storage of one process on its simulated disk. */
+/** Runs the production storage of one process on its simulated disk and in virtual time, and checks its reports. */
 final class SimStorage implements Storage {
-    private final SimServer server;
-    private final SimDisk disk;
-    private final StorageCompletions completions;
+    private static final Path DATA_DIR = Path.of("/data");
+    private static final int CRASH_IN_RECOVERY_ONE_IN = 4;
 
-    SimStorage(SimServer server, StorageCompletions completions) {
+    private final SimServer server;
+    private final SimFiles disk;
+    private final FileStorageOptions options;
+    private final StorageListener completions;
+    private final FileStorage storage;
+
+    /** The workers by name. */
+    private final Map<String, SimWorker> workers = new TreeMap<>();
+
+    /** The reports that are on their way to the event loop. */
+    private final ArrayDeque<Runnable> reports = new ArrayDeque<>();
+
+    private boolean dead;
+    private boolean receiving;
+    private boolean snapshotOpen;
+    private boolean snapshotAborted;
+
+    SimStorage(SimServer server, FileStorageOptions options, StorageListener completions, LongSupplier clock) {
         this.server = server;
         this.disk = server.disk();
+        this.options = options;
         this.completions = completions;
+        Worker.Factory factory = (name, onError) -> workers.computeIfAbsent(name, unused -> new SimWorker());
+        storage = new FileStorage(options, new Reports(), disk, factory, clock);
     }
 
+    /** Returns the options of one member. Its log files are small, so that a run fills many of them. */
+    static FileStorageOptions options(SeededRandom random) {
+        return FileStorageOptions.in(DATA_DIR)
+                .withLogDir(random.oneIn(3) ? Path.of("/log") : DATA_DIR)
+                .withPreallocBytes(random.of(List.of(0, 4 << 10, 16 << 10)));
+    }
+
+    /** Returns what a disk stores about the ensemble of its member. */
+    static EnsembleRecord ensembleOn(SimFiles disk) {
+        try {
+            EnsembleRecord stored = StoredHistory.in(DATA_DIR, DATA_DIR, disk).ensemble();
+            return Objects.requireNonNullElse(stored, EnsembleRecord.NONE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Recovers, which must succeed after each crash. The faults of the disk wait until the member runs. */
     @Override
     public RecoveredState recover() {
-        return disk.recover();
+        disk.suspendFaults(true);
+        try {
+            RecoveredState state = storage.recover();
+            server.stored().onRecovered(state, storage);
+            return state;
+        } catch (StorageException e) {
+            throw new ViolationError("S2", "member " + server.address() + " does not start: " + e.getMessage());
+        } finally {
+            disk.suspendFaults(false);
+        }
     }
 
     @Override
     public void submit(StorageOp op) {
-        server.submit(op);
+        if (!server.beforeStorage(op)) {
+            return;
+        }
+        if (op.kind() == StorageOp.Kind.SNAPSHOT_BEGIN) {
+            snapshotOpen = true;
+            snapshotAborted = false;
+        } else if (op.kind() == StorageOp.Kind.SNAPSHOT_ABORT) {
+            server.reached(CoveragePoint.SNAPSHOT_CANCELLED);
+            snapshotAborted = true;
+        } else if (op.kind() == StorageOp.Kind.INSTALL_SNAPSHOT) {
+            server.reached(CoveragePoint.DISK_SNAPSHOT_INSTALLED);
+        } else if (op instanceof StorageOp.Truncate cut && cut.rebuildTree()) {
+            server.reached(CoveragePoint.DISK_TREE_REBUILT);
+        }
+        storage.submit(op);
     }
 
-    /** Passes a report of the disk to the event loop, as the threads of the storage do. */
-    void report(Consumer<StorageListener> report) {
-        report.accept(completions);
+    /** Deletes as many files as an operator can allow. */
+    void purge() {
+        storage.submit(new StorageOp.Purge(StorageOp.Purge.SNAPSHOTS_KEPT_MIN));
+    }
+
+    /** Returns whether the member has begun a snapshot that has not ended. */
+    boolean hasOpenSnapshot() {
+        return snapshotOpen;
     }
 
     @Override
     public SnapshotReceiver receiveSnapshot(long zxid) {
-        return new Receiver(zxid);
-    }
-
-    /** A snapshot that arrives from another member. */
-    private final class Receiver implements SnapshotReceiver {
-        private final long zxid;
-        private final WireWriter body = new WireWriter();
-        private boolean complete;
-        private boolean aborted;
-
-        Receiver(long zxid) {
-            this.zxid = zxid;
+        if (receiving) {
+            server.reached(CoveragePoint.SNAPSHOT_TRANSFER_BROKEN);
         }
-
-        @Override
-        public long zxid() {
-            return zxid;
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) {
-            body.writeBytes(bytes, offset, length);
-        }
-
-        @Override
-        public void finish() {
-            complete = true;
-            byte[] bytes = body.toByteArray();
-            ViolationError.unless(
-                    SnapshotBodies.load(bytes, zxid).lastZxid() == zxid,
-                    "I13",
-                    "a snapshot of %x is of something else",
-                    zxid);
-            server.later(() -> {
-                if (!aborted) {
-                    disk.keepReceived(zxid, bytes, server.announcedChain(zxid));
-                    completions.snapshotReceived(this, true);
-                }
-            });
-        }
-
-        @Override
-        public void abort() {
-            aborted = true;
-            if (!complete) {
-                server.reached(CoveragePoint.SNAPSHOT_TRANSFER_BROKEN);
-            }
-        }
+        receiving = true;
+        return storage.receiveSnapshot(zxid);
     }
 
     @Override
     public LogCursor read(long afterZxid, long upToZxid) {
-        List<LogEntry> entries = disk.read(afterZxid, upToZxid);
-        if (entries == null) {
-            throw new StorageException("the log does not go back to " + Long.toHexString(afterZxid));
-        }
         server.reached(CoveragePoint.SYNC_FROM_LOG);
-        Iterator<LogEntry> next = entries.iterator();
-        return new LogCursor() {
-            private long zxid = afterZxid;
-
-            @Override
-            public byte @Nullable [] next() {
-                if (!next.hasNext()) {
-                    return null;
-                }
-                LogEntry entry = next.next();
-                zxid = entry.zxid();
-                return entry.bytes();
-            }
-
-            @Override
-            public long zxid() {
-                return zxid;
-            }
-
-            @Override
-            public void close() {
-                // The entries are in memory.
-            }
-        };
+        return storage.read(afterZxid, upToZxid);
     }
 
     @Override
     public void close() {
         throw new UnsupportedOperationException("a simulated process never closes its storage");
+    }
+
+    /**
+     * Ends the process. Each worker dies at a random step of its queued tasks. Sometimes a further process starts at
+     * once, and dies at a random step of its recovery.
+     */
+    void crash(boolean powerCut, SeededRandom random) {
+        dead = true;
+        workers.values().forEach(worker -> disk.interrupt(worker::awaitQueued));
+        disk.endProcess(powerCut || random.oneIn(2));
+        if (random.oneIn(CRASH_IN_RECOVERY_ONE_IN)) {
+            disk.interrupt(this::recoverPartly);
+            disk.endProcess(random.oneIn(2));
+        }
+    }
+
+    private void recoverPartly() {
+        try {
+            new FileStorage(options, new Reports(), disk, (name, onError) -> new SimWorker(), () -> 0).recover();
+        } catch (StorageException e) {
+            // The next start fails too if the files are the cause.
+            server.reached(CoveragePoint.DISK_RECOVERY_INTERRUPTED);
+        }
+    }
+
+    /** Replaces a thread. Its tasks take effect in the middle of the disk's latency, and their reports at the end. */
+    private final class SimWorker implements Worker {
+        private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+        private boolean busy;
+
+        @Override
+        public void execute(Runnable task) {
+            tasks.add(task);
+            if (!busy) {
+                next();
+            }
+        }
+
+        private void next() {
+            busy = !tasks.isEmpty();
+            if (busy) {
+                later(() -> {
+                    awaitQueued();
+                    later(this::report);
+                });
+            }
+        }
+
+        private void report() {
+            while (!dead && !reports.isEmpty()) {
+                Runnable report = reports.remove();
+                server.whenAwake(() -> server.handle(report));
+            }
+            next();
+        }
+
+        private void later(Runnable action) {
+            disk.afterHalfLatency(() -> {
+                if (!dead) {
+                    action.run();
+                }
+            });
+        }
+
+        @Override
+        public void awaitQueued() {
+            while (!tasks.isEmpty()) {
+                tasks.remove().run();
+            }
+        }
+
+        @Override
+        public void repeat(long intervalNanos, Runnable task) {
+            // The storage repeats only the measurement of the free space, which the disk does not know.
+        }
+
+        @Override
+        public void close() {
+            // Only a recovery that has failed closes its workers, and they have no tasks.
+        }
+    }
+
+    /** Checks the reports of the storage, and queues them for the event loop. */
+    private final class Reports implements StorageListener {
+        /** Checks S1: when the storage reports a token, no file that recovery reads lacks a sync. */
+        @Override
+        public void persisted(long token) {
+            Path file = disk.unsynced(this::counts);
+            if (file != null) {
+                fail("S1", "reports token " + token + " before it has synced " + file);
+            }
+            server.stored().onPersisted(token);
+            reports.add(() -> completions.persisted(token));
+        }
+
+        /** Returns whether recovery reads a file. A snapshot can lack its sync if the storage has given it up. */
+        private boolean counts(Path file) {
+            String name = String.valueOf(file.getFileName());
+            Path dir = file.getParent();
+            return !name.endsWith(".tmp")
+                    && (storage.logDir().equals(dir) || storage.snapshotDir().equals(dir))
+                    && !(name.startsWith("snapshot.") && disk.hasFailed());
+        }
+
+        @Override
+        public void snapshotDone(long zxid, boolean ok) {
+            if (ok) {
+                server.reached(CoveragePoint.SNAPSHOT_TAKEN);
+            } else if (!snapshotAborted) {
+                requireFault("cannot write its snapshot");
+            }
+            reports.add(() -> {
+                snapshotOpen = false;
+                completions.snapshotDone(zxid, ok);
+            });
+        }
+
+        @Override
+        public void snapshotReceived(SnapshotReceiver receiver, boolean ok) {
+            receiving = false;
+            if (!ok && !server.hasHostilePeer()) {
+                requireFault("cannot load the snapshot of its leader");
+            }
+            reports.add(() -> completions.snapshotReceived(receiver, ok));
+        }
+
+        @Override
+        public void failed(Throwable cause) {
+            requireFault("has a storage that fails: " + cause);
+            reports.add(() -> completions.failed(cause));
+        }
+
+        private void requireFault(String what) {
+            if (!disk.hasFailed() && !dead) {
+                fail("HALT", what);
+            }
+        }
+
+        /** Ends the run. An exception here would only reach the storage. */
+        private void fail(String rule, String what) {
+            server.onDefect(new ViolationError(rule, "member " + server.address() + " " + what));
+        }
+
+        @Override
+        public void treeRebuilt(long token, DataTree tree) {
+            reports.add(() -> completions.treeRebuilt(token, tree));
+        }
+
+        @Override
+        public void purged(long zxid) {
+            reports.add(() -> completions.purged(zxid));
+        }
+
+        @Override
+        public void slowSync(String directory, long millis, long count) {
+            // No virtual time passes within a task.
+        }
+
+        @Override
+        public void diskSpace(String directory, int freePercent, boolean low, long fullInSeconds) {
+            // The disk does not know its size.
+        }
     }
 }

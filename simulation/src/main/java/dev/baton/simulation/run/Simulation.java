@@ -109,7 +109,7 @@ public final class Simulation implements SimCluster {
         context = new SimContext(seed, printing);
         network = new Network(context, options.networkDelayMax());
         historyChecker = new HistoryChecker(
-                context, options.membership().quorum(), sid -> member(sid).disk());
+                context, options.membership().quorum(), sid -> member(sid).stored());
         for (int i = 1; i <= options.members(); i++) {
             SimServer server = new SimServer(this, options.nodes().get(i - 1), i, options.diskLatencyMax());
             servers.add(server);
@@ -396,7 +396,7 @@ public final class Simulation implements SimCluster {
 
     private static boolean isAtRest(SimServer server) {
         ServerView.ServerStats stats = server.view().serverStats();
-        return !server.disk().hasOpenSnapshot()
+        return !server.hasOpenSnapshot()
                 && stats.connectionCount() == 0
                 && stats.sessionCount() == 0
                 && stats.watchCount() == 0

@@ -72,7 +72,7 @@ final class Ensemble implements SimCluster {
         historyChecker = new HistoryChecker(
                 context,
                 EnsembleConfig.of(firstMembers, 0).membership().quorum(),
-                id -> member(id).disk());
+                id -> member(id).stored());
         firstMembers.forEach(member -> add(firstMembers));
     }
 

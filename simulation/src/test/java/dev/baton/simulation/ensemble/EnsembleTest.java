@@ -473,7 +473,7 @@ class EnsembleTest {
             // Start the two members with the shortest logs first. The one that stays down has at least as much on its
             // disk.
             List<SimServer> poorestFirst = new ArrayList<>(ensemble.servers());
-            poorestFirst.sort(Comparator.comparingLong(server -> server.disk().durableZxid()));
+            poorestFirst.sort(Comparator.comparingLong(server -> server.stored().durableZxid()));
             poorestFirst.subList(0, 2).forEach(SimServer::start);
             ensemble.awaitAllServing();
             ensemble.ok(ensemble.open(ensemble.leader()), new Exists.Request(path, false));

@@ -26,7 +26,7 @@ class SlowLeaderDiskTest {
         long begun = ensemble.now();
         for (int i = 0; i < WRITES; i++) {
             ensemble.ok(client, new Create.Request("/n" + i, new byte[10], Acl.OPEN, 0));
-            aheadOfDisk += leader.view().digest().zxid() > leader.disk().durableZxid() ? 1 : 0;
+            aheadOfDisk += leader.view().digest().zxid() > leader.stored().durableZxid() ? 1 : 0;
         }
         assertThat(ensemble.now() - begun).as("200 writes, one after the other").isLessThan(4 * Ensemble.SECOND);
         assertThat(aheadOfDisk).isGreaterThan(WRITES / 2);

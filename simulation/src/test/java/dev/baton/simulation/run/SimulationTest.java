@@ -92,6 +92,7 @@ class SimulationTest {
             CoveragePoint.FAULT_STALLED_OTHERS,
             CoveragePoint.FAULT_CLOCK_FAST,
             CoveragePoint.DISK_NAME_LOST,
+            CoveragePoint.DISK_RECOVERY_INTERRUPTED,
             CoveragePoint.DISK_TREE_REBUILT,
             CoveragePoint.DISK_UNSYNCED_LOST,
             CoveragePoint.DISK_TORN_WRITE,

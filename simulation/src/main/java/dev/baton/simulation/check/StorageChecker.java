@@ -1,0 +1,233 @@
+package dev.baton.simulation.check;
+
+import dev.baton.server.storage.LogCursor;
+import dev.baton.server.storage.RecoveredState;
+import dev.baton.server.storage.Storage;
+import dev.baton.server.zab.StorageOp;
+import dev.baton.server.zab.identity.EnsembleRecord;
+import dev.baton.server.zab.identity.HistoryEnd;
+import dev.baton.server.zab.log.LogEntry;
+import dev.baton.simulation.context.ViolationError;
+import dev.baton.simulation.disk.ChainedLog;
+import dev.baton.simulation.disk.DiskCopy;
+import dev.baton.simulation.disk.SimFiles;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.function.Supplier;
+
+/**
+ * Records what one member has submitted to its storage, and what the storage has reported as durable. The other checks
+ * rely on these reports. So this class checks that each recovery returns everything that was reported.
+ */
+public final class StorageChecker {
+    /** An operation with a token. @param chain the chain number of the history after it */
+    private record Pending(StorageOp op, long chain) {}
+
+    private final int member;
+    private final Supplier<EnsembleRecord> ensemble;
+
+    /** The operations that the storage has not reported. */
+    private final ArrayDeque<Pending> pending = new ArrayDeque<>();
+
+    /** The log and the accepted epoch after all submitted operations. */
+    private final ChainedLog ordered = new ChainedLog();
+
+    private long orderedAccepted;
+
+    /** The log and the epochs after all reported operations. */
+    private final ChainedLog durable = new ChainedLog();
+
+    private long accepted;
+    private long current;
+
+    /** The log of the former disk, if an operator has replaced it. */
+    private final ChainedLog lost = new ChainedLog();
+
+    private boolean replaced;
+    private long snapshotZxid;
+
+    /** @param ensemble reads what the disk stores about the ensemble */
+    public StorageChecker(int member, Supplier<EnsembleRecord> ensemble) {
+        this.member = member;
+        this.ensemble = ensemble;
+    }
+
+    // ---- state ----
+
+    /** Returns the log after all submitted operations. The process relies on this state. */
+    public ChainedLog ordered() {
+        return ordered;
+    }
+
+    /** Returns the accepted epoch that was submitted last, durable or not. */
+    public long orderedAcceptedEpoch() {
+        return orderedAccepted;
+    }
+
+    public long durableZxid() {
+        return durable.lastZxid();
+    }
+
+    public long durableAcceptedEpoch() {
+        return accepted;
+    }
+
+    public long durableCurrentEpoch() {
+        return current;
+    }
+
+    public HistoryEnd durableEnd() {
+        return new HistoryEnd(current, durable.lastZxid());
+    }
+
+    /** Returns whether a history with this chain number at {@code zxid} survives any crash. */
+    public boolean hasDurably(long zxid, long chain) {
+        return durable.chainAt(zxid) == chain || durable.baseZxid() > zxid;
+    }
+
+    /**
+     * Returns whether this disk, or the one that it replaces, has stored a history with this chain number. The leader can
+     * receive an acknowledgement after the operator has replaced the disk.
+     */
+    boolean hasStored(long zxid, long chain) {
+        return hasDurably(zxid, chain) || lost.chainAt(zxid) == chain;
+    }
+
+    /** Returns whether an operator has ever replaced the disk. */
+    boolean isReplaced() {
+        return replaced;
+    }
+
+    /** Returns what the disk stores about the ensemble of this member. */
+    EnsembleRecord ensemble() {
+        return ensemble.get();
+    }
+
+    // ---- events ----
+
+    /**
+     * Records an operation, and checks I7 and I13.
+     *
+     * @param announced the chain number of the snapshot, if the operation installs one
+     */
+    public void onSubmitted(StorageOp op, long announced) {
+        long last = ordered.lastZxid();
+        apply(op, announced, ordered);
+        if (op instanceof StorageOp.Append append) {
+            ViolationError.unless(append.zxid() > last, "I7", "the log goes from %x to %x", last, append.zxid());
+        } else if (op instanceof StorageOp.Truncate cut) {
+            long left = ordered.lastZxid();
+            ViolationError.unless(left == cut.zxid(), "I7", "a cut at %x leaves %x", cut.zxid(), left);
+        } else if (op instanceof StorageOp.SetEpochs epochs) {
+            orderedAccepted = epochs.accepted();
+        } else if (op instanceof StorageOp.SnapshotBegin begin) {
+            snapshotZxid = begin.zxid();
+        } else if (op instanceof StorageOp.SnapshotCommit) {
+            ViolationError.unless(
+                    last >= snapshotZxid, "I13", "a snapshot at %x is newer than the log at %x", snapshotZxid, last);
+        }
+        if (op.token() != StorageOp.NO_TOKEN) {
+            pending.add(new Pending(op, ordered.lastChain()));
+        }
+    }
+
+    private static void apply(StorageOp op, long snapshotChain, ChainedLog log) {
+        if (op instanceof StorageOp.Append append) {
+            log.add(new LogEntry(append.zxid(), append.entry()));
+        } else if (op instanceof StorageOp.Truncate cut) {
+            log.truncate(cut.zxid());
+        } else if (op instanceof StorageOp.InstallSnapshot install) {
+            log.reset(install.zxid(), snapshotChain);
+        }
+    }
+
+    /** Records that the storage reports a token. */
+    public void onPersisted(long token) {
+        while (!pending.isEmpty() && pending.element().op().token() <= token) {
+            completeNext();
+        }
+    }
+
+    private void completeNext() {
+        Pending next = pending.remove();
+        apply(next.op(), next.chain(), durable);
+        if (next.op() instanceof StorageOp.SetEpochs epochs) {
+            accepted = epochs.accepted();
+            current = epochs.current();
+        }
+    }
+
+    /**
+     * Checks S2: recovery returns each reported operation, and some of the others in their order. A truncation may be
+     * incomplete. What recovery has returned counts as reported.
+     */
+    public void onRecovered(RecoveredState state, Storage storage) {
+        takeEpoch(state.acceptedEpoch(), true);
+        takeEpoch(state.currentEpoch(), false);
+        long last = state.lastZxid();
+        long reported = durable.lastZxid();
+        while (durable.lastZxid() != last) {
+            holds(!pending.isEmpty(), "a log up to %x instead of %x", last, reported);
+            if (pending.element().op() instanceof StorageOp.Truncate cut && cut.zxid() < last && durable.contains(last)) {
+                durable.truncate(last);
+            } else {
+                completeNext();
+            }
+        }
+        try (LogCursor log = storage.read(state.snapshotZxid(), last)) {
+            for (LogEntry entry : durable.between(state.snapshotZxid(), last)) {
+                holds(Arrays.equals(log.next(), entry.bytes()), "%x in the place of %x", log.zxid(), entry.zxid());
+            }
+        }
+        pending.clear();
+        accepted = state.acceptedEpoch();
+        current = state.currentEpoch();
+        orderedAccepted = accepted;
+        ordered.copyFrom(durable);
+    }
+
+    /** Completes the operations before the one that has written a recovered epoch. */
+    private void takeEpoch(long recovered, boolean isAccepted) {
+        long reported = isAccepted ? accepted : current;
+        int before = 0;
+        for (Pending next : pending) {
+            if (recovered != reported
+                    && next.op() instanceof StorageOp.SetEpochs epochs
+                    && recovered == (isAccepted ? epochs.accepted() : epochs.current())) {
+                for (; before > 0; before--) {
+                    completeNext();
+                }
+                return;
+            }
+            before++;
+        }
+        // Without a file, the epoch of the log counts. It can be higher.
+        holds(recovered >= reported, "the epoch %s instead of %s", recovered, reported);
+    }
+
+    private void holds(boolean condition, String what, long found, long expected) {
+        if (!condition) {
+            throw new ViolationError("S2", "member " + member + " recovers " + String.format(what, found, expected));
+        }
+    }
+
+    // ---- other disks ----
+
+    /** Returns a copy of the disk of a running process. */
+    public DiskCopy copy(SimFiles disk) {
+        ChainedLog log = new ChainedLog();
+        log.copyFrom(durable);
+        return new DiskCopy(disk.contents(), log, accepted, current);
+    }
+
+    /** Records that an operator has replaced the disk of a stopped process. */
+    public void onReplaced(DiskCopy content) {
+        lost.copyFrom(durable);
+        replaced = true;
+        pending.clear();
+        durable.copyFrom(content.log());
+        ordered.copyFrom(durable);
+        accepted = content.acceptedEpoch();
+        current = content.currentEpoch();
+    }
+}
