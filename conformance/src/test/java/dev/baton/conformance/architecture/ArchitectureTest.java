@@ -7,6 +7,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.baton.server.ensemble.EnsembleConfig;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.util.Arrays;
@@ -115,6 +116,23 @@ class ArchitectureTest {
                                         && call.getName().equals("open")))
                 .extracting(JavaClass::getSimpleName)
                 .containsOnly("FileOpener", "DirLock", "FileStorage", "ConfigFiles", "ConfigText", "SessionSecret");
+    }
+
+    /** All other code passes the value on. */
+    @Test
+    void theConfigurationIsParsedOnlyWhereTextEnters() {
+        assertThat(PRODUCT.get(EnsembleConfig.class)
+                        .getMethod("parse", String.class)
+                        .getAccessesToSelf())
+                .extracting(access -> access.getOriginOwner().getSimpleName())
+                .containsOnly(
+                        "ConfigFiles",
+                        "EnsembleFile",
+                        "Notification",
+                        "LogEntry",
+                        "ConfigZnode",
+                        "ReconfigParser",
+                        "Restore");
     }
 
     /** Returns the top-level classes of the server that call a class, in alphabetical order. */

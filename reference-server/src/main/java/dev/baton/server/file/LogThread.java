@@ -246,13 +246,13 @@ final class LogThread implements AutoCloseable {
             // The worker has reported its error, and has skipped the last task.
             writer.abandon();
         }
+        // A closed worker would refuse the task for a later operation.
+        scheduled.set(true);
         worker.close();
     }
 
     private void end() {
         drain();
-        // The worker takes no further task.
-        scheduled.set(true);
         try {
             if (!failed && !abandoned) {
                 writer.roll();

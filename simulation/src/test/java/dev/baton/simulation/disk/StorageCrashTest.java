@@ -62,6 +62,7 @@ class StorageCrashTest {
             options = FileStorageOptions.in(Path.of("/data"))
                     .withLogDir(Path.of(random.oneIn(2) ? "/data" : "/log"))
                     .withPreallocBytes(random.oneIn(2) ? 0 : 4 << 10);
+            storage = newStorage();
         }
 
         void run() {
