@@ -158,7 +158,9 @@ public final class FileStorage implements Storage {
      * member any data since. Its disk may have been replaced.
      */
     public boolean awaitsData(RecoveredState recovered) {
-        return recovered.lastZxid() == 0 && recovered.currentEpoch() == 0 && dir.files().exists(dir.awaitsDataMarker());
+        return recovered.lastZxid() == 0
+                && recovered.currentEpoch() == 0
+                && dir.files().exists(dir.awaitsDataMarker());
     }
 
     /**

@@ -285,7 +285,8 @@ final class Recovery {
                             + " this member so that it gets its data from the others.");
         }
         if (!options.autocreate() && !opener.exists(dir.initializeMarker())) {
-            opener.open(dir.awaitsDataMarker(), StandardOpenOption.CREATE, StandardOpenOption.WRITE).close();
+            opener.open(dir.awaitsDataMarker(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
+                    .close();
             opener.sync(dir.root());
         }
         writeSnapshot();

@@ -107,13 +107,13 @@ final class ReplacedFiles {
     private static List<Path> olderThan(DataDir dir, Path parent, long zxid) throws IOException {
         List<Path> older = new ArrayList<>();
         for (Path entry : dir.list(parent, PREFIX)) {
-                String number = String.valueOf(entry.getFileName())
-                        .substring(PREFIX.length())
-                        .replaceFirst("\\.\\d+$", "");
-                boolean named = number.matches("[0-9a-f]{1,16}");
-                if (named && Long.compareUnsigned(Long.parseUnsignedLong(number, HEX), zxid) < 0) {
-                    older.add(entry);
-                }
+            String number = String.valueOf(entry.getFileName())
+                    .substring(PREFIX.length())
+                    .replaceFirst("\\.\\d+$", "");
+            boolean named = number.matches("[0-9a-f]{1,16}");
+            if (named && Long.compareUnsigned(Long.parseUnsignedLong(number, HEX), zxid) < 0) {
+                older.add(entry);
+            }
         }
         return older;
     }

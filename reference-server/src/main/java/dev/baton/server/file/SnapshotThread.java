@@ -188,9 +188,7 @@ final class SnapshotThread implements AutoCloseable {
         private void open() {
             forgetReceived();
             try {
-                writer = operator == null
-                        ? SnapshotWriter.receive(dir, zxid)
-                        : SnapshotWriter.receiveFile(dir, zxid);
+                writer = operator == null ? SnapshotWriter.receive(dir, zxid) : SnapshotWriter.receiveFile(dir, zxid);
             } catch (IOException | RuntimeException e) {
                 failed(e);
             }

@@ -36,8 +36,7 @@ final class SnapshotWriter {
     private final Adler32 adler = new Adler32();
     private final OutputStream out;
 
-    private SnapshotWriter(
-            DataDir dir, long zxid, boolean compress, boolean whole, Path tmp, FileChannel channel)
+    private SnapshotWriter(DataDir dir, long zxid, boolean compress, boolean whole, Path tmp, FileChannel channel)
             throws IOException {
         this.dir = dir;
         this.whole = whole;
@@ -66,10 +65,10 @@ final class SnapshotWriter {
         return open(dir, zxid, false, true, dir.receivedFile(zxid));
     }
 
-    private static SnapshotWriter open(
-            DataDir dir, long zxid, boolean compress, boolean whole, Path tmp) throws IOException {
-        FileChannel channel = dir.files().open(
-                tmp, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
+    private static SnapshotWriter open(DataDir dir, long zxid, boolean compress, boolean whole, Path tmp)
+            throws IOException {
+        FileChannel channel = dir.files()
+                .open(tmp, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
         try {
             dir.files().restrict(tmp);
             SnapshotWriter writer = new SnapshotWriter(dir, zxid, compress, whole, tmp, channel);

@@ -73,11 +73,7 @@ class DamagedLogTest {
     /** Recovers the files without the threads of a storage. */
     private RecoveredState recover() throws IOException {
         DataDir files = new DataDir(dir, dir, FileOpener.REAL);
-        return new Recovery(
-                        files,
-                        Disks.options(dir),
-                        new EpochFiles(files), new EnsembleFile(files))
-                .run();
+        return new Recovery(files, Disks.options(dir), new EpochFiles(files), new EnsembleFile(files)).run();
     }
 
     private long last() {

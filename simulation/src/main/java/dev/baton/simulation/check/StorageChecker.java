@@ -168,7 +168,9 @@ public final class StorageChecker {
         long reported = durable.lastZxid();
         while (durable.lastZxid() != last) {
             holds(!pending.isEmpty(), "a log up to %x instead of %x", last, reported);
-            if (pending.element().op() instanceof StorageOp.Truncate cut && cut.zxid() < last && durable.contains(last)) {
+            if (pending.element().op() instanceof StorageOp.Truncate cut
+                    && cut.zxid() < last
+                    && durable.contains(last)) {
                 durable.truncate(last);
             } else {
                 completeNext();

@@ -40,8 +40,7 @@ public final class SimFiles implements FileOpener {
     private static final long LATENCY_MIN = 50_000;
 
     /** Creates, renames or deletes a file. */
-    private record NameChange(
-            @Nullable Path from, @Nullable Path to, SimFile file) {
+    private record NameChange(@Nullable Path from, @Nullable Path to, SimFile file) {
         boolean isIn(Path dir) {
             return from != null && dir.equals(from.getParent()) || to != null && dir.equals(to.getParent());
         }
@@ -365,7 +364,8 @@ public final class SimFiles implements FileOpener {
         durableNames.forEach((path, file) -> {
             byte[] content = file.afterPowerCut(random);
             if (file.isDirty() && !Arrays.equals(content, file.content())) {
-                context.reached(file.isTorn(content) ? CoveragePoint.DISK_TORN_WRITE : CoveragePoint.DISK_UNSYNCED_LOST);
+                context.reached(
+                        file.isTorn(content) ? CoveragePoint.DISK_TORN_WRITE : CoveragePoint.DISK_UNSYNCED_LOST);
             }
             left.put(path, content);
         });

@@ -195,10 +195,12 @@ final class CompoundFaults {
         for (int i = 0; i < count; i++) {
             unlessHealed(i * tickNanos / 2, () -> server.whenAwake(() -> server.step(Server::takeSnapshot)));
         }
-        unlessHealed(count * tickNanos / 2, () -> server.whenAwake(() -> {
-            context.reached(CoveragePoint.FAULT_PURGE);
-            server.purge();
-        }));
+        unlessHealed(
+                count * tickNanos / 2,
+                () -> server.whenAwake(() -> {
+                    context.reached(CoveragePoint.FAULT_PURGE);
+                    server.purge();
+                }));
     }
 
     /**
