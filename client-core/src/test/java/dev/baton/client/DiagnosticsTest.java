@@ -67,14 +67,15 @@ class DiagnosticsTest {
 
     /** A server with TLS also replies like this to a client without it. */
     @Test
-    void anErrorSaysThatThePortBelongsToAnotherProtocol() {
+    void theDiagnosticsSayThatThePortBelongsToAnotherProtocol() {
         FakeServer.Script http = connection ->
                 connection.sendRaw("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         try (FakeServer fake = new FakeServer(http);
                 BatonClient client = BatonClient.connect(fake.address())) {
-            assertThatThrownBy(() -> client.awaitConnected(Duration.ofSeconds(2)))
-                    .hasMessageContaining("data of another protocol")
-                    .hasMessageContaining("check the port, and whether it needs TLS");
+            assertThatThrownBy(() -> client.withTimeout(Duration.ofSeconds(2)).getData("/x"))
+                    .isInstanceOf(DeadlineExceededException.class);
+            assertThat(client.diagnostics().toString())
+                    .contains("data of another protocol", "check the port, and whether it needs TLS");
         }
     }
 
@@ -132,7 +133,7 @@ class DiagnosticsTest {
     @Test
     void whatWasNeverSentSaysSo() {
         try (BatonClient client = BatonClient.connect("127.0.0.1:1")) {
-            assertThatThrownBy(() -> client.getData("/x", ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(300))))
+            assertThatThrownBy(() -> client.withTimeout(Duration.ofMillis(300)).getData("/x"))
                     .isInstanceOfSatisfying(DeadlineExceededException.class, error -> {
                         assertThat(error.diagnostics().sendCount()).isZero();
                         assertThat(error.diagnostics().server()).isNull();
@@ -149,8 +150,8 @@ class DiagnosticsTest {
                     connection.silence();
                 });
                 BatonClient client = BatonClient.connect(fake.address())) {
-            client.awaitConnected(Duration.ofSeconds(30));
-            assertThatThrownBy(() -> client.getData("/x", ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(100))))
+            assertThat(client.awaitConnected(Duration.ofSeconds(30))).isTrue();
+            assertThatThrownBy(() -> client.withTimeout(Duration.ofMillis(100)).getData("/x"))
                     .isInstanceOf(DeadlineExceededException.class)
                     .hasMessageContaining("last failure: none since " + fake.address() + " opened the session");
         }
