@@ -116,11 +116,13 @@ class MemberMonitorTest {
         assertThat(lost(left, second)).hasSize(1);
         // The leader can notice either of them first.
         assertThat(ensemble.events(left, "memberLost[")).last().asString().contains("present=1");
+        // The report has the later of two events: the quorum connection ends, and an attempt to connect fails.
+        String why = "=(connection ended|refused)[^,]*";
         assertThat(withoutLeader(left))
                 .singleElement()
                 .asString()
-                .contains("reachable=[], unreachable={" + Math.min(first.address(), second.address())
-                        + "=connection ended");
+                .containsPattern("reachable=\\[], unreachable=\\{" + Math.min(first.address(), second.address()) + why
+                        + ", " + Math.max(first.address(), second.address()) + why + "}");
 
         ensemble.run(60 * Ensemble.SECOND);
         assertThat(withoutLeader(left)).hasSize(2);
