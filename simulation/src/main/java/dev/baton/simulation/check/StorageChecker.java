@@ -103,6 +103,11 @@ public final class StorageChecker {
         return ensemble.get();
     }
 
+    /** Returns whether the storage works on an operation with several steps, which is any but an append. */
+    public boolean awaitsSeveralSteps() {
+        return pending.stream().anyMatch(next -> next.op().kind() != StorageOp.Kind.APPEND);
+    }
+
     // ---- events ----
 
     /**
@@ -220,6 +225,16 @@ public final class StorageChecker {
         ChainedLog log = new ChainedLog();
         log.copyFrom(durable);
         return new DiskCopy(disk.contents(), log, accepted, current);
+    }
+
+    /** Returns another checker with the same reported and pending operations, to check the recovery of a copy. */
+    public StorageChecker fork() {
+        StorageChecker other = new StorageChecker(member, ensemble);
+        other.pending.addAll(pending);
+        other.durable.copyFrom(durable);
+        other.accepted = accepted;
+        other.current = current;
+        return other;
     }
 
     /** Records that an operator has replaced the disk of a stopped process. */

@@ -81,6 +81,8 @@ public final class SimFiles implements FileOpener {
     /** The number of changes that the running code may still make before its process dies. */
     private int changesLeft = Integer.MAX_VALUE;
 
+    private Runnable observer = () -> {};
+
     public SimFiles(SimContext context, int number, long latencyMaxNanos) {
         this.context = context;
         random = context.chance("disk " + number);
@@ -199,11 +201,17 @@ public final class SimFiles implements FileOpener {
 
     // ---- each change of the disk passes one of these methods ----
 
+    /** Sets an action that runs before each change. */
+    public void observe(Runnable action) {
+        observer = action;
+    }
+
     void beforeChange() throws IOException {
         if (changesLeft == 0) {
             throw new IOException("The process has died");
         }
         changesLeft--;
+        observer.run();
     }
 
     /** Returns how many of these bytes the disk takes. */
@@ -342,7 +350,7 @@ public final class SimFiles implements FileOpener {
     /** Records the end of a process. Without a power cut, the page cache keeps what lacks a sync. */
     public void endProcess(boolean powerCut) {
         if (powerCut || syncFailed) {
-            cutPower();
+            replace(contentsAfterPowerCut());
         }
         if (failed) {
             writeFails = false;
@@ -352,16 +360,24 @@ public final class SimFiles implements FileOpener {
         syncFailed = false;
     }
 
-    private void cutPower() {
+    /** Returns another disk with what a power cut could leave of this one now. */
+    public SimFiles afterPowerCut() {
+        SimFiles other = new SimFiles(context, 0, 0);
+        other.replace(contentsAfterPowerCut());
+        return other;
+    }
+
+    private Map<Path, byte[]> contentsAfterPowerCut() {
+        Map<Path, SimFile> kept = new TreeMap<>(durableNames);
         for (NameChange change : unsyncedNames) {
             if (random.oneIn(2)) {
-                change.applyTo(durableNames);
+                change.applyTo(kept);
             } else {
                 context.reached(CoveragePoint.DISK_NAME_LOST);
             }
         }
         Map<Path, byte[]> left = new TreeMap<>();
-        durableNames.forEach((path, file) -> {
+        kept.forEach((path, file) -> {
             byte[] content = file.afterPowerCut(random);
             if (file.isDirty() && !Arrays.equals(content, file.content())) {
                 context.reached(
@@ -369,6 +385,6 @@ public final class SimFiles implements FileOpener {
             }
             left.put(path, content);
         });
-        replace(left);
+        return left;
     }
 }

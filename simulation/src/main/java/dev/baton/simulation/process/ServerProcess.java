@@ -52,7 +52,7 @@ final class ServerProcess {
         sockets = new SimSockets(server, network, loop, random);
         ServerEventLoop eventLoop = sockets.eventLoop(server::onDefect);
         StorageCompletions completions = new StorageCompletions(loop, server::onDefect);
-        storage = new SimStorage(server, server.storageOptions(), completions, clock::nanoTime);
+        storage = new SimStorage(server, completions, clock::nanoTime, new SeededRandom(random.nextLong()));
         machine = new Server(config, storage.recover());
         // At random, the disk takes no bytes of snapshots. Meanwhile, they must keep the old state of changed znodes.
         LongSupplier snapshotBytes = () -> random.oneIn(SNAPSHOT_SLICE_ONE_IN) ? 0 : Long.MAX_VALUE;

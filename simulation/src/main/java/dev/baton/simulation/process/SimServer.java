@@ -19,7 +19,6 @@ import dev.baton.server.zab.log.LogEntry;
 import dev.baton.simulation.check.HistoryChecker;
 import dev.baton.simulation.check.StorageChecker;
 import dev.baton.simulation.context.CoveragePoint;
-import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.context.ViolationError;
 import dev.baton.simulation.disk.ChainedLog;
@@ -57,7 +56,6 @@ public final class SimServer implements SocketOwner {
     private final SimFiles disk;
     private final StorageChecker stored;
     private final FileStorageOptions storageOptions;
-    private final SeededRandom crashes;
     private final ProcessClock clock;
     private final PausedInput pausedInput;
     private final ServerEvents events = new Events();
@@ -95,7 +93,6 @@ public final class SimServer implements SocketOwner {
         disk = new SimFiles(context, number, diskLatencyMaxNanos);
         stored = new StorageChecker(number, () -> SimStorage.ensembleOn(disk));
         storageOptions = SimStorage.options(context.chance("storage " + number));
-        crashes = context.chance("crashes " + number);
         clock = new ProcessClock(context);
         pausedInput = new PausedInput(context);
     }
@@ -242,7 +239,7 @@ public final class SimServer implements SocketOwner {
         actionsUntilCrash = -1;
         epochs = ordered -> {};
         pausedInput.forget();
-        running().storage.crash(silently, crashes);
+        running().storage.crash(silently);
         running().loop.end();
         cluster.network().dropAll(this, silently);
         cluster.historyChecker().onCrash(number);

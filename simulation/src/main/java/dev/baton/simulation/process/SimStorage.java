@@ -13,6 +13,7 @@ import dev.baton.server.storage.StorageListener;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.StorageOp;
 import dev.baton.server.zab.identity.EnsembleRecord;
+import dev.baton.simulation.check.StorageChecker;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.ViolationError;
@@ -31,12 +32,14 @@ import java.util.function.LongSupplier;
 final class SimStorage implements Storage {
     private static final Path DATA_DIR = Path.of("/data");
     private static final int CRASH_IN_RECOVERY_ONE_IN = 4;
+    private static final int RECOVERY_OF_COPY_ONE_IN = 40;
 
     private final SimServer server;
     private final SimFiles disk;
     private final FileStorageOptions options;
     private final StorageListener completions;
     private final FileStorage storage;
+    private final SeededRandom random;
 
     /** The workers by name. */
     private final Map<String, SimWorker> workers = new TreeMap<>();
@@ -49,10 +52,11 @@ final class SimStorage implements Storage {
     private boolean snapshotOpen;
     private boolean snapshotAborted;
 
-    SimStorage(SimServer server, FileStorageOptions options, StorageListener completions, LongSupplier clock) {
+    SimStorage(SimServer server, StorageListener completions, LongSupplier clock, SeededRandom random) {
         this.server = server;
         this.disk = server.disk();
-        this.options = options;
+        this.options = server.storageOptions();
+        this.random = random;
         this.completions = completions;
         Worker.Factory factory = (name, onError) -> workers.computeIfAbsent(name, unused -> new SimWorker());
         storage = new FileStorage(options, new Reports(), disk, factory, clock);
@@ -80,14 +84,41 @@ final class SimStorage implements Storage {
     public RecoveredState recover() {
         disk.suspendFaults(true);
         try {
-            RecoveredState state = storage.recover();
-            server.stored().onRecovered(state, storage);
+            RecoveredState state = recover(storage, server.stored());
+            disk.observe(this::checkPowerCut);
             return state;
-        } catch (StorageException e) {
-            throw new ViolationError("S2", "member " + server.address() + " does not start: " + e.getMessage());
         } finally {
             disk.suspendFaults(false);
         }
+    }
+
+    private RecoveredState recover(FileStorage files, StorageChecker checker) {
+        try {
+            RecoveredState state = files.recover();
+            checker.onRecovered(state, files);
+            return state;
+        } catch (StorageException e) {
+            throw new ViolationError("S2", "member " + server.address() + " does not start: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Sometimes checks the recovery of what a power cut would leave now, while the member goes on. The crashes of a run
+     * seldom come between two given steps of an operation.
+     */
+    private void checkPowerCut() {
+        if (!dead && random.oneIn(RECOVERY_OF_COPY_ONE_IN) && server.stored().awaitsSeveralSteps()) {
+            try {
+                recover(otherStorageOn(disk.afterPowerCut()), server.stored().fork());
+            } catch (ViolationError e) {
+                server.onDefect(e);
+            }
+        }
+    }
+
+    /** Returns a storage that only recovers. */
+    private FileStorage otherStorageOn(SimFiles files) {
+        return new FileStorage(options, new Reports(), files, (name, onError) -> new SimWorker(), () -> 0);
     }
 
     @Override
@@ -143,7 +174,7 @@ final class SimStorage implements Storage {
      * Ends the process. Each worker dies at a random step of its queued tasks. Sometimes a further process starts at
      * once, and dies at a random step of its recovery.
      */
-    void crash(boolean powerCut, SeededRandom random) {
+    void crash(boolean powerCut) {
         dead = true;
         workers.values().forEach(worker -> disk.interrupt(worker::awaitQueued));
         disk.endProcess(powerCut || random.oneIn(2));
@@ -155,7 +186,7 @@ final class SimStorage implements Storage {
 
     private void recoverPartly() {
         try {
-            new FileStorage(options, new Reports(), disk, (name, onError) -> new SimWorker(), () -> 0).recover();
+            otherStorageOn(disk).recover();
         } catch (StorageException e) {
             // The next start fails too if the files are the cause.
             server.reached(CoveragePoint.DISK_RECOVERY_INTERRUPTED);
