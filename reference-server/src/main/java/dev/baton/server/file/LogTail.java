@@ -79,6 +79,7 @@ final class LogTail {
             return true;
         }
         return !(position == begin && lacksFirstSector(channel, position))
+                && !lacksLastSector(channel, begin, lastBatchEnd)
                 && BlankSectors.count(channel, begin, lastBatchEnd) <= last.blankSectors();
     }
 
@@ -89,6 +90,16 @@ final class LogTail {
     private static boolean lacksFirstSector(FileChannel channel, long begin) throws IOException {
         int length = (int) Math.min(LogFormat.RECORD_HEADER_BYTES, SECTOR_BYTES - begin % SECTOR_BYTES);
         return length >= ZERO_RUN_MIN && lastNonZero(channel, begin, begin + length) < begin;
+    }
+
+    /**
+     * Returns whether the disk did not write the sector in which the batch ends. The mark can be complete nevertheless,
+     * if only its first zeros are in that sector. No record ends with a zero.
+     */
+    private static boolean lacksLastSector(FileChannel channel, long begin, long end) throws IOException {
+        long sector = (end - 1) / SECTOR_BYTES * SECTOR_BYTES;
+        long from = Math.max(sector, begin + BatchEnd.BYTES);
+        return from < end && lastNonZero(channel, from, sector + SECTOR_BYTES) < from;
     }
 
     private static byte[] bytes(FileChannel channel, long position, long end) throws IOException {
@@ -140,9 +151,23 @@ final class LogTail {
         boolean isDamaged() {
             int follower = follower(0);
             if (follower >= 0) {
-                return !hasLostSector(follower) || !isOneBatch(follower) || isZeroData(follower);
+                boolean lost = hasHalfOfMark() || hasLostSector(follower) && !isZeroData(follower);
+                return !lost || !isOneBatch(follower);
             }
-            return isWhole() && !hasLostSector(tail.length);
+            return isWhole() && !hasLostSector(tail.length) && !hasHalfOfMark();
+        }
+
+        /**
+         * Returns whether the previous {@link BatchEnd} lay in two sectors, and the disk has written only one of them.
+         * The other one has a part of the mark, so it does not consist of zeros.
+         */
+        private boolean hasHalfOfMark() {
+            int border = SECTOR_BYTES - sectorOffset;
+            if (border >= BatchEnd.BYTES || tail.length <= BatchEnd.BYTES) {
+                return false;
+            }
+            return border >= ZERO_RUN_MIN && isZero(0, Math.min(border, LogFormat.RECORD_HEADER_BYTES))
+                    || isZero(BatchEnd.BYTES, Math.min(tail.length, border + SECTOR_BYTES));
         }
 
         /** Returns whether all following records may have waited for the same sync. */

@@ -1,5 +1,7 @@
 package dev.baton.simulation.disk;
 
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.baton.data.Acl;
@@ -26,6 +28,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -35,11 +38,55 @@ import org.junit.jupiter.api.Test;
 class StorageCrashTest {
     private static final int SEEDS = Integer.getInteger("baton.storage.seeds", 300);
     private static final int CRASHES = 12;
+    private static final int SECTOR = 512;
+    private static final int LOG_HEADER_BYTES = 16;
+
+    /** The length of a record of this test without data. */
+    private static final int RECORD_BYTES_MIN = 97;
 
     @Test
     void recoveryReturnsWhatWasReportedAfterEveryCrash() {
         for (int seed = 1; seed <= SEEDS; seed++) {
             assertThatCode(new Member(seed)::run).as("seed " + seed).doesNotThrowAnyException();
+        }
+    }
+
+    /** The mark after a batch has 29 bytes. Where it lies in two sectors, a power cut can leave a part of it. */
+    @Test
+    void recoveryAcceptsAnySectorsOfABatchThatBeginsOrEndsBeforeTheirBorder() {
+        for (int before = 0; before <= 30; before++) {
+            recoverEachSubsetOfSectors(2 * SECTOR - before, 50, 200, 400);
+            recoverEachSubsetOfSectors(2 * SECTOR - before, 600, 400);
+            recoverEachSubsetOfSectors(2 * SECTOR - before, 700);
+            recoverEachSubsetOfSectors(SECTOR + 200, 2 * SECTOR - 200 - before - RECORD_BYTES_MIN);
+        }
+    }
+
+    /** @param begin where a durable batch ends and the interrupted one begins */
+    static void recoverEachSubsetOfSectors(int begin, int... dataBytes) {
+        Member member = new Member(1, FileStorageOptions.in(Path.of("/data")).withPreallocBytes(4 << 10));
+        Path log = Path.of("/data/version-2/log.100000001");
+        member.start();
+        member.append(begin - LOG_HEADER_BYTES - RECORD_BYTES_MIN, 1);
+        member.runTasks();
+        Map<Path, byte[]> files = member.disk.contents();
+        byte[] old = requireNonNull(files.get(log));
+        assertThat(old[begin - 1]).as("the end of a record").isEqualTo((byte) 'B');
+        Arrays.stream(dataBytes).forEach(bytes -> member.append(bytes, 1));
+        member.runTasks();
+        byte[] written = requireNonNull(member.disk.contents().get(log));
+        for (int subset = 0; subset < 1 << 4; subset++) {
+            byte[] left = old.clone();
+            for (int i = 0; i < 4; i++) {
+                int at = (begin / SECTOR + i) * SECTOR;
+                System.arraycopy((subset >> i & 1) == 0 ? old : written, at, left, at, SECTOR);
+            }
+            files.put(log, left);
+            member.disk.replace(files);
+            assertThatCode(() -> assertThat(member.newStorage().recover().lastZxid())
+                            .isGreaterThanOrEqualTo(Zxid.of(1, 1)))
+                    .as("sectors %s of a batch at %s with data of %s bytes", subset, begin, Arrays.toString(dataBytes))
+                    .doesNotThrowAnyException();
         }
     }
 
@@ -56,12 +103,18 @@ class StorageCrashTest {
         private long epoch;
 
         Member(long seed) {
+            this(
+                    seed,
+                    FileStorageOptions.in(Path.of("/data"))
+                            .withLogDir(Path.of(seed % 2 == 0 ? "/data" : "/log"))
+                            .withPreallocBytes(seed % 4 < 2 ? 0 : 4 << 10));
+        }
+
+        Member(long seed, FileStorageOptions options) {
+            this.options = options;
             SimContext context = new SimContext(seed, false);
             random = context.chance("operations");
             disk = new SimFiles(context, 1, 0);
-            options = FileStorageOptions.in(Path.of("/data"))
-                    .withLogDir(Path.of(random.oneIn(2) ? "/data" : "/log"))
-                    .withPreallocBytes(random.oneIn(2) ? 0 : 4 << 10);
             storage = newStorage();
         }
 
@@ -114,21 +167,22 @@ class StorageCrashTest {
 
         private void append() {
             for (int count = random.between(1, 4); count > 0; count--) {
-                long last = checker.ordered().lastZxid();
-                long zxid = Zxid.epoch(last) == epoch ? last + 1 : Zxid.of(epoch, 1);
-                byte[] data = new byte[random.nextInt(random.oneIn(3) ? 2_000 : 100)];
-                Arrays.fill(data, (byte) random.nextInt(2));
-                WireWriter entry = new WireWriter();
-                new TxnEntry(
-                                new TxnHeader(1, 1, zxid, 1, TxnType.CREATE),
-                                new CreateTxn("/n" + zxid, data, Acl.OPEN, false, CreateTxn.CVERSION_UNKNOWN),
-                                null)
-                        .encode(entry);
-                submit(new StorageOp.Append(++token, zxid, entry.toByteArray()));
+                append(random.nextInt(random.oneIn(3) ? 2_000 : 100), random.nextInt(2));
             }
             if (random.oneIn(3)) {
                 submit(new StorageOp.Roll());
             }
+        }
+
+        private void append(int dataBytes, int value) {
+            long last = checker.ordered().lastZxid();
+            long zxid = Zxid.epoch(last) == epoch ? last + 1 : Zxid.of(epoch, 1);
+            byte[] data = new byte[dataBytes];
+            Arrays.fill(data, (byte) value);
+            CreateTxn create = new CreateTxn("/n" + zxid, data, Acl.OPEN, false, CreateTxn.CVERSION_UNKNOWN);
+            WireWriter entry = new WireWriter();
+            new TxnEntry(new TxnHeader(1, 1, zxid, 1, TxnType.CREATE), create, null).encode(entry);
+            submit(new StorageOp.Append(++token, zxid, entry.toByteArray()));
         }
 
         private void truncate() {
