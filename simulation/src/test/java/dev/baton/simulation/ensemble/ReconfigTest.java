@@ -84,7 +84,7 @@ class ReconfigTest {
     /** With this seed, the client receives the reply before the removed leader leaves. */
     @Test
     void newMembersReplaceAllOldOnes() {
-        Ensemble ensemble = Ensemble.reconfigurable(12, 3, 0);
+        Ensemble ensemble = Ensemble.reconfigurable(112, 3, 0);
         ScriptedClient writer = ensemble.open(ensemble.leader());
         ensemble.ok(writer, ScriptedClient.create("/before", 0));
         for (int i = 0; i < 3; i++) {
