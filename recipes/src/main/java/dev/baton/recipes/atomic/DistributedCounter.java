@@ -3,9 +3,9 @@ package dev.baton.recipes.atomic;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.internal.node.BatchedNodeUpdater;
+import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.CasLoop;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.node.MalformedValueException;
 import java.nio.ByteBuffer;
@@ -142,7 +142,10 @@ public final class DistributedCounter {
         byte[] data = format.encode(value);
         return updater.callbacks()
                 .unwrappedResult(updater.change(
-                                "set", snapshot -> data, CasLoop.WriteIdentity.REPEATABLE, client().operationTimeout())
+                                "set",
+                                snapshot -> data,
+                                NodeUpdate.WriteIdentity.REPEATABLE,
+                                client().operationTimeout())
                         .thenApply(outcome -> null));
     }
 
@@ -182,7 +185,7 @@ public final class DistributedCounter {
                 .unwrappedResult(updater.change(
                                 "compareAndSet",
                                 snapshot -> decode(snapshot) == expected ? data : null,
-                                CasLoop.WriteIdentity.AMBIGUOUS,
+                                NodeUpdate.WriteIdentity.AMBIGUOUS,
                                 client().operationTimeout())
                         .thenApply(BatchedNodeUpdater.Outcome::written));
     }
@@ -190,11 +193,11 @@ public final class DistributedCounter {
     private CompletableFuture<Long> change(String verb, LongUnaryOperator function) {
         return updater.callbacks()
                 .unwrappedResult(updater.change(
-                                verb, edit(function), CasLoop.WriteIdentity.AMBIGUOUS, client().operationTimeout())
+                                verb, edit(function), NodeUpdate.WriteIdentity.AMBIGUOUS, client().operationTimeout())
                         .thenApply(this::valueAfter));
     }
 
-    private BatchedNodeUpdater.Edit edit(LongUnaryOperator function) {
+    private NodeUpdate.Change edit(LongUnaryOperator function) {
         return snapshot -> format.encode(function.applyAsLong(decode(snapshot)));
     }
 
