@@ -83,8 +83,8 @@ class StorageCrashTest {
             }
             files.put(log, left);
             member.disk.replace(files);
-            assertThatCode(() -> assertThat(member.newStorage().recover().lastZxid())
-                            .isGreaterThanOrEqualTo(Zxid.of(1, 1)))
+            assertThatCode(() ->
+                            assertThat(member.newStorage().recover().lastZxid()).isGreaterThanOrEqualTo(Zxid.of(1, 1)))
                     .as("sectors %s of a batch at %s with data of %s bytes", subset, begin, Arrays.toString(dataBytes))
                     .doesNotThrowAnyException();
         }
