@@ -73,7 +73,7 @@ final class Ensemble implements SimCluster {
         historyChecker = new HistoryChecker(
                 context,
                 QuorumVerifier.of(EnsembleConfig.of(firstMembers)),
-                id -> member(id).disk());
+                id -> member(id).stored());
         firstMembers.forEach(member -> add(firstMembers));
     }
 
