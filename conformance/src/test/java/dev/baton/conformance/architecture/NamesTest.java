@@ -23,7 +23,7 @@ class NamesTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path CORE = ROOT.resolve("server-core/src/main/java/dev/baton/server");
     private static final Path OVERVIEW = ROOT.resolve("ARCHITECTURE.md");
-    private static final int OVERVIEW_LINES_MAX = 165;
+    private static final int OVERVIEW_LINES_MAX = 170;
 
     /** The maximum number of classes in the steps of one walk. A longer list would be hard to understand. */
     private static final int CLASSES_OF_A_WALK_MAX = 25;

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of the server. Those for clients' TLS are in {@link SecurityOptions}, and those for authentication in
+ * The options of the server. Those for clients' TLS and authentication are in {@link SecurityOptions} and
  * {@link AuthOptions}. Those for members are in {@link PeerOptions}, and those for HTTP and metrics in
  * {@link AdminOptions}. The names, units and defaults are those of {@code zoo.cfg} in Apache ZooKeeper.
  * {@link ServerOption#description()} explains each

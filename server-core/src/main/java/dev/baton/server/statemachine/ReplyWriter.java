@@ -2,7 +2,6 @@ package dev.baton.server.statemachine;
 
 import dev.baton.data.ErrorCode;
 import dev.baton.server.auth.Identities;
-import dev.baton.server.op.Handler;
 import dev.baton.server.op.Handlers;
 import dev.baton.server.op.MultiResults;
 import dev.baton.server.op.ReplyBuilder;
@@ -83,7 +82,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
                 // These replies have only a header.
             }
         }
-        finish(connection, op, request.xid, zxid, Handler.OK, request.sinceNanos);
+        finish(connection, op, request.xid, zxid, ErrorCode.OK.code(), request.sinceNanos);
     }
 
     private void writeStat(ApplyResult result) {
