@@ -78,6 +78,7 @@ public final class StorageCompletions implements StorageListener {
     private void take() {
         queued.set(false);
         if (driver != null && persistedToken != passedToken) {
+            // Each turn begins with passTo.
             driver.wake();
         }
     }

@@ -197,8 +197,10 @@ final class ClientService {
         PreparedTxn prepared = write == null ? null : write.prepared();
         TxnEntry entry;
         if (prepared != null) {
+            // This server is the leader, and has prepared the transaction.
             entry = prepared.entry();
         } else {
+            // Another leader has made it, perhaps from a write that this learner forwarded.
             reader.reset(committed.bytes(), 0, committed.bytes().length);
             entry = TxnEntry.decode(reader);
             write = proposer.pollForwarded(entry.header());

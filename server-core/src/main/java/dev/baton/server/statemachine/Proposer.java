@@ -248,6 +248,7 @@ final class Proposer {
 
     private void forward(
             PeerMessage.Request message, @Nullable ClientConnection connection, @Nullable QueuedRequest request) {
+        // The zxid is unknown yet, but it will be above the present end of the log.
         add(new PendingWrite(
                 message.sessionId(),
                 message.cxid(),

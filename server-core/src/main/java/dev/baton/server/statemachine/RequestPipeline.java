@@ -283,6 +283,7 @@ final class RequestPipeline {
         connection.unproposedCount++;
         enqueue(connection, pending);
         if (connection.unproposedCount == 1) {
+            // No earlier write of this connection waits for its proposal.
             proposer.tryPropose(connection, pending, connection.waitingReadBytes);
             if (pending.kind == QueuedRequest.Kind.REFUSED) {
                 processQueue(connection);
