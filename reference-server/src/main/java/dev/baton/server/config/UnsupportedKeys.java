@@ -169,7 +169,6 @@ final class UnsupportedKeys {
             "commitLogCount",
             "closeSessionTxn.enabled",
             "digest.enabled",
-            "leaderServes",
             "learner.asyncSending",
             "jvm.pause.monitor",
             "jute.maxbuffer.extrasize",

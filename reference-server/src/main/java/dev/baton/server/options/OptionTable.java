@@ -157,6 +157,12 @@ public final class OptionTable {
             false,
             "Ensembles: whether the ports for other members accept connections on all addresses. Otherwise"
                     + " they use the address of the server entry.");
+    public static final ServerOption<Boolean> LEADER_SERVES = row(
+            "leaderServes",
+            OptionType.yesOrNo(true),
+            true,
+            "Ensembles: whether this member accepts clients while it leads. With no, they connect to the other"
+                    + " members. Commands of operators still work.");
     public static final ServerOption<Boolean> LOCAL_SESSIONS = row(
             "localSessionsEnabled",
             OptionType.flags(),

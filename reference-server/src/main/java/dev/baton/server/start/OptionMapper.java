@@ -135,7 +135,8 @@ public final class OptionMapper {
                         options.get(OptionTable.ENFORCE_QUOTA),
                         options.get(OptionTable.RECONFIG_ENABLED),
                         options.get(OptionTable.READ_ONLY_MODE),
-                        options.get(OptionTable.STANDALONE_ENABLED) ? 2 : 1))
+                        options.get(OptionTable.STANDALONE_ENABLED) ? 2 : 1,
+ options.get(OptionTable.LEADER_SERVES)))
                 .withSeed(RANDOM.nextLong());
     }
 

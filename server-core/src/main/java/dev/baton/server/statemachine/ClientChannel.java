@@ -56,6 +56,11 @@ public class ClientChannel {
         return false;
     }
 
+    /** Returns whether the server itself uses this channel, for a command of an operator. */
+    public boolean isOfOperator() {
+        return false;
+    }
+
     @Override
     public String toString() {
         return "channel " + id + " " + peer;

@@ -17,6 +17,8 @@ public enum CloseReason {
     WRITE_SKIPPED,
     /** This member does not serve clients now. */
     NOT_SERVING,
+    /** This member leads, and {@code leaderServes=no} leaves the clients to the other members. */
+    LEADER_REFUSES_CLIENTS,
     /** The client has seen a zxid that this server has not reached. */
     ZXID_AHEAD,
     /** The server refused an auth packet. */

@@ -35,21 +35,27 @@ public record ServerConfig(
      * @param reconfig whether clients may change the configuration of the ensemble
      * @param readOnlyMode whether a member without a leader serves reads to clients that accept read-only mode
      * @param votersMin the fewest voters that a new configuration may have
+     * @param leaderServes whether a leader accepts clients although there are other members
      */
     public record Features(
-            boolean extendedTypes, boolean enforceQuota, boolean reconfig, boolean readOnlyMode, int votersMin) {
+            boolean extendedTypes, boolean enforceQuota, boolean reconfig, boolean readOnlyMode, int votersMin, boolean leaderServes) {
         public static final Features DEFAULTS = new Features(false, false, false);
 
         private static final int VOTERS_MIN = 2;
 
         /** Makes features without read-only mode, and with at least two voters. */
         public Features(boolean extendedTypes, boolean enforceQuota, boolean reconfig) {
-            this(extendedTypes, enforceQuota, reconfig, false, VOTERS_MIN);
+            this(extendedTypes, enforceQuota, reconfig, false, VOTERS_MIN, true);
         }
 
         /** Returns these features with read-only mode. */
         public Features withReadOnlyMode() {
-            return new Features(extendedTypes, enforceQuota, reconfig, true, votersMin);
+            return new Features(extendedTypes, enforceQuota, reconfig, true, votersMin, leaderServes);
+        }
+
+        /** Returns these features with a leader that leaves the clients to the other members. */
+        public Features withoutClientsAtLeader() {
+            return new Features(extendedTypes, enforceQuota, reconfig, readOnlyMode, votersMin, false);
         }
     }
 

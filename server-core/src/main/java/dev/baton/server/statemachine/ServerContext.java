@@ -89,6 +89,13 @@ final class ServerContext implements EnsembleView {
         return mode == ServerView.Mode.LEADER || mode == ServerView.Mode.STANDALONE;
     }
 
+    /** Returns whether this leader leaves the clients to the other members. The only member accepts them. */
+    boolean refusesClients() {
+        return mode == ServerView.Mode.LEADER
+                && !config.features().leaderServes()
+                && zab.ensembleConfig().members().size() > 1;
+    }
+
     /** Returns whether this server may propose a transaction now. */
     boolean takesProposals() {
         return isLeading() && zab.isServingLeader();

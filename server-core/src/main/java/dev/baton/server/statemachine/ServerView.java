@@ -397,6 +397,11 @@ public final class ServerView {
         return monitor.view();
     }
 
+    /** Returns whether this member leads and refuses clients because of {@code leaderServes=no}. */
+    public boolean refusesClients() {
+        return context.refusesClients();
+    }
+
     /** Returns why this server cannot move the leadership to another member now, or null if it can. */
     public @Nullable String moveRefusal(long member) {
         return zab.moveRefusal(member);

@@ -123,6 +123,10 @@ final class SessionManager {
             context.connections.end(connection, false, CloseReason.NOT_SERVING);
             return;
         }
+        if (context.refusesClients() && !connection.channel.isOfOperator()) {
+            context.connections.end(connection, false, CloseReason.LEADER_REFUSES_CLIENTS);
+            return;
+        }
         if (request.lastZxidSeen() > context.tree.lastZxid()) {
             context.connections.end(connection, false, CloseReason.ZXID_AHEAD);
             return;

@@ -88,7 +88,7 @@ public final class EventRecorder implements ServerEvents {
     @Override
     public void serving(ServerView.Mode mode, long leader, long zxid) {
         String text = switch (mode) {
-            case LEADER -> "Serves clients as the leader.";
+            case LEADER -> "Serves as the leader.";
             case STANDALONE -> "Serves clients as a standalone server.";
             case READ_ONLY -> "Serves only reads, because it has no leader.";
             case FOLLOWER, OBSERVER, NOT_SERVING ->

@@ -107,6 +107,11 @@ final class OperatorSession extends LoopClientChannel {
     }
 
     @Override
+    public boolean isOfOperator() {
+        return true;
+    }
+
+    @Override
     protected void flush() {
         WireReader in = new WireReader(out().array(), 0, out().size());
         Deque<ErrorCode> replies = new ArrayDeque<>();

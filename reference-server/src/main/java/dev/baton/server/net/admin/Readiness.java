@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Says whether clients can read and write through this server.
+ * Says whether clients can read and write through this server. A leader with {@code leaderServes=no} is ready too,
+ * because a rolling restart must not wait for it. Its answer says that it accepts no clients.
  *
  * @param ready whether they can
  * @param json the answer for operators. It has the reason if they cannot
@@ -19,6 +20,9 @@ public record Readiness(boolean ready, JsonObject json) {
         JsonObject json = new JsonObject()
                 .with("ready", ready)
                 .with("mode", ensemble.mode().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        if (view.refusesClients()) {
+            json.with("accepts_clients", false);
+        }
         if (!ready) {
             json.with("phase", ensemble.phase().name())
                     .with("reachable", reachable(view))
