@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The production server of one process, from its start to its end, on simulated sockets and a simulated disk. */
 final class ServerProcess {
-    private static final String HOST = "host";
     private static final int FRAME_BYTES_MAX = 0xFFFFF;
     private static final int HANDSHAKE_MILLIS = 10_000;
     private static final int CONNECT_MILLIS = 5_000;
