@@ -26,7 +26,8 @@ class LeaderServesIT {
     private final List<Integer> adminPorts = new ArrayList<>();
 
     private HttpResponse<String> ask(int member, String method, String path) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + adminPorts.get(member - 1) + path))
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + adminPorts.get(member - 1) + path))
                 .header("Authorization", "digest operator:any")
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .build();
@@ -36,13 +37,14 @@ class LeaderServesIT {
     @Test
     void theLeaderRefusesClientsAndServesOperators() throws IOException, InterruptedException {
         try (EnsembleUnderTest ensemble = EnsembleUnderTest.of(List.of(BATON, BATON), settings -> {
-                    adminPorts.add(Ports.free());
-                    return settings.withConfig("leaderServes", "no")
-                            .withConfig("admin.enableServer", "true")
-                            .withConfig("admin.serverAddress", "127.0.0.1")
-                            .withConfig("admin.serverPort", String.valueOf(adminPorts.get(adminPorts.size() - 1)));
-                })
-                .start();
+                            adminPorts.add(Ports.free());
+                            return settings.withConfig("leaderServes", "no")
+                                    .withConfig("admin.enableServer", "true")
+                                    .withConfig("admin.serverAddress", "127.0.0.1")
+                                    .withConfig(
+                                            "admin.serverPort", String.valueOf(adminPorts.get(adminPorts.size() - 1)));
+                        })
+                        .start();
                 ClientUnderTest client = ClientKind.APACHE.connect(ensemble.connectString())) {
             int leader = ensemble.leader().orElseThrow();
             HttpResponse<String> ready = ask(leader, "GET", "/health/ready");

@@ -136,7 +136,7 @@ public final class OptionMapper {
                         options.get(OptionTable.RECONFIG_ENABLED),
                         options.get(OptionTable.READ_ONLY_MODE),
                         options.get(OptionTable.STANDALONE_ENABLED) ? 2 : 1,
- options.get(OptionTable.LEADER_SERVES)))
+                        options.get(OptionTable.LEADER_SERVES)))
                 .withSeed(RANDOM.nextLong());
     }
 

@@ -38,7 +38,12 @@ public record ServerConfig(
      * @param leaderServes whether a leader accepts clients although there are other members
      */
     public record Features(
-            boolean extendedTypes, boolean enforceQuota, boolean reconfig, boolean readOnlyMode, int votersMin, boolean leaderServes) {
+            boolean extendedTypes,
+            boolean enforceQuota,
+            boolean reconfig,
+            boolean readOnlyMode,
+            int votersMin,
+            boolean leaderServes) {
         public static final Features DEFAULTS = new Features(false, false, false);
 
         private static final int VOTERS_MIN = 2;

@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The production server of one process, from its start to its end, on simulated sockets and a simulated disk. */
 final class ServerProcess {
-    private static final String HOST = "host";
     private static final int FRAME_BYTES_MAX = 0xFFFFF;
     private static final int HANDSHAKE_MILLIS = 10_000;
     private static final int CONNECT_MILLIS = 5_000;
@@ -52,7 +51,7 @@ final class ServerProcess {
         sockets = new SimSockets(server, network, loop, random);
         ServerEventLoop eventLoop = sockets.eventLoop(server::onDefect);
         StorageCompletions completions = new StorageCompletions(loop, server::onDefect);
-        storage = new SimStorage(server, completions);
+        storage = new SimStorage(server, completions, clock::nanoTime, new SeededRandom(random.nextLong()));
         machine = new Server(config, storage.recover());
         // At random, the disk takes no bytes of snapshots. Meanwhile, they must keep the old state of changed znodes.
         LongSupplier snapshotBytes = () -> random.oneIn(SNAPSHOT_SLICE_ONE_IN) ? 0 : Long.MAX_VALUE;

@@ -26,7 +26,9 @@ class LeaderServesTest {
 
         ScriptedClient client = ensemble.open(ensemble.follower());
         ScriptedClient resumed = ensemble.resume(client, ensemble.leader());
-        assertThat(resumed.session).as("no reply says that the session has expired").isNull();
+        assertThat(resumed.session)
+                .as("no reply says that the session has expired")
+                .isNull();
         ensemble.ok(client, ScriptedClient.create("/a", 0));
         assertThat(ensemble.leader().stats().isReady()).isTrue();
     }
