@@ -21,5 +21,4 @@ module dev.baton.recipes {
     exports dev.baton.recipes.node;
     exports dev.baton.recipes.queue;
     exports dev.baton.recipes.scheduler;
-    exports dev.baton.recipes.semaphore;
 }

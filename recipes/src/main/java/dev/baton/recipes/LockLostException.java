@@ -19,7 +19,8 @@ public final class LockLostException extends RecipeException {
         this(context, why, null);
     }
 
-    LockLostException(ErrorContext context, String why, @Nullable Throwable cause) {
+    /** Creates an exception with the failure of a cancelled task. */
+    public LockLostException(ErrorContext context, String why, @Nullable Throwable cause) {
         super(
                 "this client cannot prove that it holds it (" + why + "); stop the work under it, and acquire it again",
                 context,

@@ -1,7 +1,7 @@
 package dev.baton.recipes;
 
 /**
- * The state of a {@link LockHandle} and of other leases.
+ * The state of a lock and of other leases.
  *
  * <pre>
  * HELD &lt;-&gt; SUSPENDED

@@ -1,7 +1,5 @@
 package dev.baton.recipes;
 
-import dev.baton.recipes.lock.LockOptions;
-
 /** The reason why a client has lost a lock that it did not release. */
 public enum LostReason {
     /**
@@ -22,10 +20,10 @@ public enum LostReason {
     UNVERIFIABLE,
     /** The client was closed, which ended the session. */
     CLIENT_CLOSED,
-    /** Another client asked for the lock, and the time of {@link LockOptions#withRevocationGrace} has passed. */
+    /** Another client asked for the lock, and the time of {@code withRevocationGrace} has passed. */
     REVOKED,
-    /** The client has held the lock for the time of {@link LockOptions#withMaxHold}. */
+    /** The client has held the lock for the time of {@code withMaxHold}. */
     HELD_TOO_LONG,
-    /** The health check of {@link LockOptions#withHealthCheck} failed or did not return in time. */
+    /** The {@link HealthCheck} failed or did not return in time. */
     UNHEALTHY
 }

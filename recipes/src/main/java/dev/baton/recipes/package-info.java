@@ -1,6 +1,6 @@
 /**
  * Types that all recipes with a holder share: {@link dev.baton.recipes.FencedLease} with its states, reasons and
- * exception.
+ * exception, and {@link dev.baton.recipes.HealthCheck}.
  *
  * <p>The recipes are in the packages below this one, for example {@link dev.baton.recipes.lock.Mutex}.
  */

@@ -7,6 +7,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
 import dev.baton.recipes.leader.LeaderLatch;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

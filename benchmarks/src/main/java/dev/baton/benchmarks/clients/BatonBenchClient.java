@@ -2,8 +2,8 @@ package dev.baton.benchmarks.clients;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.cache.TreeCache;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.lock.FencedLock;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import java.time.Duration;
 import java.util.Objects;

@@ -3,7 +3,7 @@ package dev.baton.cli.lock;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockTimeoutException;
 import dev.baton.recipes.lock.Mutex;
 import java.io.IOException;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.leader.EndReason;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.LeaderOptions;
 import dev.baton.recipes.lock.GaveUpReason;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.server.BatonServer;

@@ -113,7 +113,6 @@ record PackageMap(String root) {
                 "recipes",
                 "recipes.lock",
                 "recipes.leader",
-                "recipes.semaphore",
                 "recipes.barrier",
                 "recipes.queue",
                 "recipes.atomic",

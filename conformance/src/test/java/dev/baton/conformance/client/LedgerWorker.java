@@ -1,8 +1,8 @@
 package dev.baton.conformance.client;
 
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LockState;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import dev.baton.conformance.harness.Ports;
 import dev.baton.conformance.harness.ServerLogs;
 import dev.baton.conformance.harness.ServerSettings;
 import dev.baton.conformance.harness.Terminal;
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import java.io.IOException;
 import java.net.URI;

@@ -2,7 +2,7 @@ package dev.baton.conformance.packaging;
 
 import dev.baton.client.BatonClient;
 import dev.baton.data.Stat;
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;

@@ -69,8 +69,7 @@ class ModulesIT {
                             "dev.baton.recipes.node",
                             "dev.baton.recipes.scheduler",
                             "dev.baton.recipes.lock",
-                            "dev.baton.recipes.queue",
-                            "dev.baton.recipes.semaphore"),
+                            "dev.baton.recipes.queue"),
             "dev.baton.server.core", Set.of("dev.baton.server.ensemble"),
             "dev.baton.server", Set.of("dev.baton.server", "dev.baton.server.options"));
 

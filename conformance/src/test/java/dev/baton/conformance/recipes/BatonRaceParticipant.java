@@ -3,14 +3,13 @@ package dev.baton.conformance.recipes;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.event.ConnectionState;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.LeaderOptions;
 import dev.baton.recipes.leader.Leadership;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
+import dev.baton.recipes.lock.DistributedSemaphore;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
-import dev.baton.recipes.semaphore.DistributedSemaphore;
-import dev.baton.recipes.semaphore.Permits;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -62,9 +61,8 @@ final class BatonRaceParticipant implements RaceParticipant {
         return of(client -> {
             DistributedSemaphore semaphore = DistributedSemaphore.on(client, path, limit);
             return () -> {
-                Permits permit = semaphore.acquire(1, PATIENCE);
-                return new Held(
-                        permit.fencingToken(), permit.paths().get(0), false, permit.lost()::isDone, permit::release);
+                LockHandle permit = semaphore.acquire(PATIENCE);
+                return new Held(permit.fencingToken(), permit.path(), false, permit.lost()::isDone, permit::release);
             };
         });
     }

@@ -19,6 +19,7 @@ import dev.baton.recipes.config.ConfigUpdate;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.lock.CohortLock;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
+import dev.baton.recipes.lock.DistributedSemaphore;
 import dev.baton.recipes.lock.FencedLock;
 import dev.baton.recipes.lock.LockInspector;
 import dev.baton.recipes.lock.MultiLock;
@@ -26,7 +27,6 @@ import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.node.NodeValue;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkQueue;
-import dev.baton.recipes.semaphore.DistributedSemaphore;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +104,7 @@ class CallbackThreadIT extends RecipeSuite {
                         .publish(ConfigUpdate.of(Map.of("key", "value"), "operator", "a test")));
         calls.put(
                 "semaphore",
-                () -> DistributedSemaphore.on(client, path + "/semaphore", 1).acquire(1, LIMIT));
+                () -> DistributedSemaphore.on(client, path + "/semaphore", 1).acquire(LIMIT));
         calls.put(
                 "barrier",
                 () -> DistributedBarrier.on(client, path + "/barrier").set());

@@ -8,16 +8,15 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.OnBackEnds;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.LeaderOptions;
 import dev.baton.recipes.lock.CohortLock;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
+import dev.baton.recipes.lock.DistributedSemaphore;
 import dev.baton.recipes.lock.FencedLock;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.Mutex;
-import dev.baton.recipes.semaphore.DistributedSemaphore;
-import dev.baton.recipes.semaphore.Permits;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.FaultProxy.Direction;
 import java.util.List;
@@ -55,11 +54,11 @@ class FieldReportsIT extends RecipeSuite {
         DistributedReadWriteLock writing = DistributedReadWriteLock.on(client(kind), path + "/rw");
         for (int round = 0; round < 20; round++) {
             var first = one.tryAcquireAsync(2);
-            var second = other.tryAcquireAsync(1);
+            var second = other.tryAcquireAsync();
             var reader = reading.readLock().tryLockAsync();
             var writer = writing.writeLock().tryLockAsync();
-            get(first).ifPresent(Permits::release);
-            get(second).ifPresent(Permits::release);
+            get(first).ifPresent(LockHandle::release);
+            get(second).ifPresent(LockHandle::release);
             get(reader).ifPresent(LockHandle::release);
             get(writer).ifPresent(LockHandle::release);
         }
@@ -88,8 +87,8 @@ class FieldReportsIT extends RecipeSuite {
             assertThatThrownBy(() -> lock.lock(LIMIT)).as("%s", lock).isInstanceOf(ClientClosedException.class);
             assertThatThrownBy(lock::tryLock).as("%s", lock).isInstanceOf(ClientClosedException.class);
         }
-        assertThatThrownBy(() -> semaphore.acquire(1, LIMIT)).isInstanceOf(ClientClosedException.class);
-        assertThatThrownBy(() -> semaphore.tryAcquire(1)).isInstanceOf(ClientClosedException.class);
+        assertThatThrownBy(() -> semaphore.acquire(LIMIT)).isInstanceOf(ClientClosedException.class);
+        assertThatThrownBy(() -> semaphore.tryAcquire()).isInstanceOf(ClientClosedException.class);
         assertThatThrownBy(() -> get(latch.start().elected()))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(ClientClosedException.class);
@@ -105,12 +104,13 @@ class FieldReportsIT extends RecipeSuite {
         LockHandle writer = DistributedReadWriteLock.on(client(kind), path + "/rw")
                 .writeLock()
                 .lock(LIMIT);
-        Permits permit = DistributedSemaphore.on(client(kind), path + "/s", 1).acquire(1, LIMIT);
+        LockHandle permit =
+                DistributedSemaphore.on(client(kind), path + "/s", 1).acquire(LIMIT);
         CompletableFuture<LockHandle> mutex = Mutex.on(waiter, path + "/m").lockAsync(LIMIT);
         CompletableFuture<LockHandle> reader =
                 DistributedReadWriteLock.on(waiter, path + "/rw").readLock().lockAsync(LIMIT);
-        CompletableFuture<Permits> permits =
-                DistributedSemaphore.on(waiter, path + "/s", 1).acquireAsync(1, LIMIT);
+        CompletableFuture<LockHandle> permits =
+                DistributedSemaphore.on(waiter, path + "/s", 1).acquireAsync(LIMIT);
         awaitChildren(kind, path + "/m", 2);
         awaitChildren(kind, path + "/rw", 2);
         awaitChildren(kind, path + "/s/leases", 2);

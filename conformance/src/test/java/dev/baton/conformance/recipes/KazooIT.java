@@ -7,7 +7,7 @@ import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.Kazoo;
 import dev.baton.conformance.harness.NeedsKazoo;
 import dev.baton.conformance.harness.OnBackEnds;
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.Mutex;
 import java.nio.file.Files;

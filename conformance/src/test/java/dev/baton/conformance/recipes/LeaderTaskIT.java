@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.client.BatonClient;
 import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.OnBackEnds;
+import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.leader.EndReason;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.LeaderListener;
@@ -143,7 +144,7 @@ class LeaderTaskIT extends RecipeSuite {
     void noOtherLeaderIsElectedAfterAFailedHealthCheckUntilTheTaskReturns(BackEnd kind) throws Exception {
         AtomicBoolean healthy = new AtomicBoolean(true);
         BatonClient client = client(kind);
-        leader(client, LeaderOptions.of("one").withHealthCheck(healthy::get, OFTEN));
+        leader(client, LeaderOptions.of("one").withHealthCheck(HealthCheck.polling(healthy::get, OFTEN)));
         Leadership leadership = get(work.begun);
         LeaderLatch next = nextInLine(kind);
         healthy.set(false);

@@ -10,6 +10,7 @@ import dev.baton.client.error.NoNodeException;
 import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.OnBackEnds;
 import dev.baton.data.WatcherType;
+import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.leader.EndReason;
 import dev.baton.recipes.leader.LeaderLatch;
@@ -170,7 +171,8 @@ class LeadershipIT extends RecipeSuite {
     @OnBackEnds(slow = true)
     void onlyTheHealthyLead(BackEnd kind) throws Exception {
         AtomicBoolean healthy = new AtomicBoolean(true);
-        LeaderOptions options = LeaderOptions.of("one").withHealthCheck(healthy::get, Duration.ofMillis(20));
+        LeaderOptions options =
+                LeaderOptions.of("one").withHealthCheck(HealthCheck.polling(healthy::get, Duration.ofMillis(20)));
         LeaderLatch first = latch(client(kind), options).start();
         Leadership leadership = get(first.elected());
         LeaderLatch second = latch(client(kind), LeaderOptions.of("two")).start();
@@ -196,7 +198,9 @@ class LeadershipIT extends RecipeSuite {
         };
         LeaderLatch first = latch(
                         client(kind),
-                        LeaderOptions.of("one").withHealthCheck(hanging, Duration.ofMillis(20), Duration.ofMillis(200)))
+                        LeaderOptions.of("one")
+                                .withHealthCheck(HealthCheck.polling(hanging, Duration.ofMillis(20))
+                                        .withTimeout(Duration.ofMillis(200))))
                 .start();
         assertThat(onCaller).as("the caller's thread runs a health check").isFalse();
         LeaderLatch second = latch(client(kind), LeaderOptions.of("two")).start();
@@ -210,9 +214,8 @@ class LeadershipIT extends RecipeSuite {
                 client(kind),
                 LeaderOptions.of("three")
                         .withHealthCheck(
-                                () -> !hangs.get() || laterAnswer.join(),
-                                Duration.ofMillis(20),
-                                Duration.ofMillis(200)));
+                                HealthCheck.polling(() -> !hangs.get() || laterAnswer.join(), Duration.ofMillis(20))
+                                        .withTimeout(Duration.ofMillis(200))));
         get(second.closeAsync());
         Leadership leadership = get(third.start().elected());
         hangs.set(true);

@@ -7,7 +7,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.OnBackEnds;
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import java.time.Duration;
 import java.util.ArrayList;

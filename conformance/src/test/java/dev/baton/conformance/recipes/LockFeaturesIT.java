@@ -9,14 +9,15 @@ import dev.baton.client.Transaction;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.OnBackEnds;
-import dev.baton.recipes.LockContext;
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.lock.CohortLock;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
 import dev.baton.recipes.lock.FencedLock;
+import dev.baton.recipes.lock.LockContext;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockTimeoutException;
 import dev.baton.recipes.lock.MultiLock;
@@ -242,7 +243,8 @@ class LockFeaturesIT extends RecipeSuite {
     void anUnhealthyHolderStopsItsTaskAndLosesTheLock(BackEnd kind) throws Exception {
         AtomicBoolean healthy = new AtomicBoolean(true);
         Duration often = Duration.ofMillis(20);
-        Mutex mutex = Mutex.on(client(kind), path, LockOptions.DEFAULT.withHealthCheck(healthy::get, often));
+        Mutex mutex = Mutex.on(
+                client(kind), path, LockOptions.DEFAULT.withHealthCheck(HealthCheck.polling(healthy::get, often)));
         LockHandle held = mutex.lock(LIMIT);
         CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
         CompletableFuture<Boolean> cancelledAtHandOver = new CompletableFuture<>();
@@ -264,7 +266,11 @@ class LockFeaturesIT extends RecipeSuite {
 
         CompletableFuture<Boolean> never = new CompletableFuture<>();
         closing(() -> never.complete(true));
-        LockHandle hanging = Mutex.on(client(kind), path, LockOptions.DEFAULT.withHealthCheck(never::join, often, SOON))
+        LockHandle hanging = Mutex.on(
+                        client(kind),
+                        path,
+                        LockOptions.DEFAULT.withHealthCheck(
+                                HealthCheck.polling(never::join, often).withTimeout(SOON)))
                 .lock(LIMIT);
         assertThat(get(hanging.lost())).isEqualTo(LostReason.UNHEALTHY);
     }

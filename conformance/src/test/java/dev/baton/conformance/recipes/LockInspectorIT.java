@@ -7,14 +7,14 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.OnBackEnds;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
+import dev.baton.recipes.lock.DistributedSemaphore;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockInspector;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockParticipant;
 import dev.baton.recipes.lock.Mutex;
-import dev.baton.recipes.semaphore.DistributedSemaphore;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +69,7 @@ class LockInspectorIT extends RecipeSuite {
         CompletableFuture<LockHandle> writer = shared.writeLock().lockAsync(LIMIT);
         CompletableFuture<LockHandle> behind = shared.readLock().lockAsync(LIMIT);
         awaitChildren(kind, shared.path(), 4);
-        DistributedSemaphore.on(client, path + "/permits", 1).acquire(1, LIMIT);
+        DistributedSemaphore.on(client, path + "/permits", 1).acquire(LIMIT);
         get(client.createAsync(path + "/no-lock", bytes("data")));
         get(observer(kind).syncAsync("/"));
 

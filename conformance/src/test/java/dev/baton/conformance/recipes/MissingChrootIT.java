@@ -17,12 +17,12 @@ import dev.baton.recipes.discovery.ServiceInstance;
 import dev.baton.recipes.group.ProcessGroup;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
+import dev.baton.recipes.lock.DistributedSemaphore;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.node.PersistentNode;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkQueue;
-import dev.baton.recipes.semaphore.DistributedSemaphore;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -61,7 +61,7 @@ class MissingChrootIT extends RecipeSuite {
         all.put(
                 "reader",
                 client -> DistributedReadWriteLock.on(client, "/x").readLock().lock(LIMIT));
-        all.put("semaphore", client -> DistributedSemaphore.on(client, "/x", 2).acquire(1, LIMIT));
+        all.put("semaphore", client -> DistributedSemaphore.on(client, "/x", 2).acquire(LIMIT));
         all.put(
                 "shared-limit",
                 client -> closing(DistributedSemaphore.open(client, "/x", "/limit", 2))

@@ -11,9 +11,8 @@ import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.SimulatedEnsembleExtension;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LockState;
-import dev.baton.recipes.semaphore.Permits;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.testing.FaultProxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -79,10 +78,6 @@ abstract class RecipeSuite {
 
     static void assertHeld(LockHandle lock) {
         assertHeld(lock::state, lock::isHeld);
-    }
-
-    static void assertHeld(Permits permits) {
-        assertHeld(permits::state, permits::isHeld);
     }
 
     /**

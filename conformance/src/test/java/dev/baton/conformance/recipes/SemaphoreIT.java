@@ -13,15 +13,16 @@ import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.data.Perms;
 import dev.baton.data.WatcherType;
+import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
+import dev.baton.recipes.lock.DistributedSemaphore;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockOwner;
 import dev.baton.recipes.lock.LockParticipant;
 import dev.baton.recipes.lock.LockTimeoutException;
-import dev.baton.recipes.semaphore.DistributedSemaphore;
-import dev.baton.recipes.semaphore.Permits;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.FaultProxy.Direction;
 import java.lang.ref.WeakReference;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -40,7 +42,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
 import org.apache.curator.framework.recipes.locks.Lease;
@@ -56,21 +57,21 @@ class SemaphoreIT extends RecipeSuite {
     void grantsNoMoreThanTheLimit(BackEnd kind) throws Exception {
         DistributedSemaphore semaphore = DistributedSemaphore.on(client(kind), path, 3);
         DistributedSemaphore other = DistributedSemaphore.on(client(kind), path, 3);
-        Permits two = semaphore.acquire(2, LIMIT);
-        assertThat(two.count()).isEqualTo(2);
+        LockHandle two = semaphore.acquire(2, LIMIT);
+        assertThat(permitsOf(kind, two)).isEqualTo(2);
         assertHeld(two);
         assertThat(two.remainingLease()).isPositive();
         assertThat(other.tryAcquire(2)).isEmpty();
-        Permits one = other.tryAcquire(1).orElseThrow();
-        assertThatThrownBy(() -> other.acquire(1, SOON))
+        LockHandle one = other.tryAcquire().orElseThrow();
+        assertThatThrownBy(() -> other.acquire(SOON))
                 .isInstanceOf(LockTimeoutException.class)
                 .hasMessageStartingWith("semaphore " + path + ": ")
                 .hasMessageContaining("1 wanted, limit 3");
-        CompletableFuture<Permits> many = other.acquireAsync(2, LIMIT);
+        CompletableFuture<LockHandle> many = other.acquireAsync(2, LIMIT);
         awaitChildren(kind, path + "/leases", 5);
-        CompletableFuture<Permits> few = semaphore.acquireAsync(1, LIMIT);
+        CompletableFuture<LockHandle> few = semaphore.acquireAsync(LIMIT);
         awaitChildren(kind, path + "/locks", 2);
-        assertThatThrownBy(() -> other.acquire(1, SOON))
+        assertThatThrownBy(() -> other.acquire(SOON))
                 .as("behind others in the queue")
                 .isInstanceOf(LockTimeoutException.class)
                 .hasMessageStartingWith("semaphore " + path + ": ");
@@ -93,10 +94,10 @@ class SemaphoreIT extends RecipeSuite {
     @OnBackEnds
     void givingUpInAnyWayLeavesNothing(BackEnd kind) throws Exception {
         DistributedSemaphore semaphore = DistributedSemaphore.on(client(kind), path, 1);
-        Permits held = semaphore.acquire(1, LIMIT);
-        CompletableFuture<Permits> inTurn = semaphore.acquireAsync(1, LIMIT);
+        LockHandle held = semaphore.acquire(LIMIT);
+        CompletableFuture<LockHandle> inTurn = semaphore.acquireAsync(LIMIT);
         awaitChildren(kind, path + "/leases", 2);
-        CompletableFuture<Permits> inQueue = semaphore.acquireAsync(1, LIMIT);
+        CompletableFuture<LockHandle> inQueue = semaphore.acquireAsync(LIMIT);
         awaitChildren(kind, path + "/locks", 2);
         inQueue.cancel(false);
         awaitChildren(kind, path + "/locks", 1);
@@ -106,7 +107,7 @@ class SemaphoreIT extends RecipeSuite {
         CompletableFuture<Throwable> interruption = new CompletableFuture<>();
         Thread waiter = new Thread(() -> {
             try {
-                semaphore.acquire(1, LIMIT);
+                semaphore.acquire(LIMIT);
             } catch (InterruptedException | RuntimeException e) {
                 interruption.complete(e);
             }
@@ -126,19 +127,19 @@ class SemaphoreIT extends RecipeSuite {
     void aChangedLimitReachesWaiters(BackEnd kind) throws Exception {
         DistributedSemaphore semaphore = DistributedSemaphore.open(client(kind), path, path + "-limit", 1);
         DistributedSemaphore other = DistributedSemaphore.open(client(kind), path, path + "-limit", 1);
-        Permits first = semaphore.acquire(1, LIMIT);
-        CompletableFuture<Permits> waiting = other.acquireAsync(1, LIMIT);
+        LockHandle first = semaphore.acquire(LIMIT);
+        CompletableFuture<LockHandle> waiting = other.acquireAsync(LIMIT);
         awaitChildren(kind, path + "/leases", 2);
         get(semaphore.setMaxPermitsAsync(2));
-        Permits second = get(waiting);
+        LockHandle second = get(waiting);
         await().atMost(LIMIT).until(() -> semaphore.maxPermits() == 2 && other.maxPermits() == 2);
         get(other.setMaxPermitsAsync(0));
         await().atMost(LIMIT).until(() -> semaphore.maxPermits() == 0);
         get(first.releaseAsync());
         get(second.releaseAsync());
-        assertThat(semaphore.tryAcquire(1)).isEmpty();
+        assertThat(semaphore.tryAcquire()).isEmpty();
         get(other.setMaxPermitsAsync(1));
-        get(semaphore.acquireAsync(1, LIMIT)).release();
+        get(semaphore.acquireAsync(LIMIT)).release();
         assertThatThrownBy(
                         () -> DistributedSemaphore.on(observer(kind), path, 1).setMaxPermitsAsync(2))
                 .isInstanceOf(IllegalStateException.class);
@@ -149,34 +150,34 @@ class SemaphoreIT extends RecipeSuite {
     @OnBackEnds
     void noPermitIsGrantedBeforeTheLimitIsKnown(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
-        Permits held = DistributedSemaphore.on(client, path, 1).acquire(1, LIMIT);
+        LockHandle held = DistributedSemaphore.on(client, path, 1).acquire(LIMIT);
         String limitPath = path + "-limit";
         get(client.createAsync(
                 limitPath,
                 new byte[] {0, 0, 0, 1},
                 CreateOptions.DEFAULT.withAcl(List.of(new Acl(Perms.ADMIN, AclId.ANYONE)))));
         DistributedSemaphore semaphore = closing(DistributedSemaphore.open(client(kind), path, limitPath, 3));
-        assertThatThrownBy(() -> semaphore.acquire(1, SOON))
+        assertThatThrownBy(() -> semaphore.acquire(SOON))
                 .isInstanceOf(LockTimeoutException.class)
                 .hasMessageContaining(limitPath);
         get(client.setAclAsync(limitPath, Acl.OPEN));
-        assertThat(semaphore.tryAcquire(1)).isEmpty();
+        assertThat(semaphore.tryAcquire()).isEmpty();
         assertThat(semaphore.maxPermits()).isOne();
         get(held.releaseAsync());
-        get(semaphore.acquireAsync(1, LIMIT)).release();
+        get(semaphore.acquireAsync(LIMIT)).release();
     }
 
     /** Otherwise its nodes would come between those of the next acquisition, and each could wait for the other. */
     @ParameterizedTest
     @OnBackEnds
     void anAcquisitionThatLosesItsTurnWaitsAgain(BackEnd kind) throws Exception {
-        Permits both = DistributedSemaphore.on(client(kind), path, 2).acquire(2, LIMIT);
+        LockHandle both = DistributedSemaphore.on(client(kind), path, 2).acquire(2, LIMIT);
         FaultProxy link = link(kind);
         BatonClient first = client(link, BRIEF_SESSION);
-        CompletableFuture<Permits> cutOff =
+        CompletableFuture<LockHandle> cutOff =
                 DistributedSemaphore.on(first, path, 2).acquireAsync(2, LIMIT);
         awaitChildren(kind, path + "/leases", 4);
-        CompletableFuture<Permits> next =
+        CompletableFuture<LockHandle> next =
                 DistributedSemaphore.on(client(kind), path, 2).acquireAsync(2, LIMIT);
         awaitChildren(kind, path + "/locks", 2);
         String turn = Collections.min(children(kind, path + "/locks"), Comparator.comparing(SemaphoreIT::numberOf));
@@ -186,7 +187,7 @@ class SemaphoreIT extends RecipeSuite {
         awaitChildren(kind, path + "/leases", 4);
         assertThat(cutOff).isNotDone();
         both.release();
-        Permits later = get(next);
+        LockHandle later = get(next);
         awaitChildren(kind, path + "/leases", 4);
         assertThat(cutOff).isNotDone();
         later.release();
@@ -199,11 +200,11 @@ class SemaphoreIT extends RecipeSuite {
     void permitsHaveTheirOwnersAndPaths(BackEnd kind) throws Exception {
         LockOptions options = LockOptions.DEFAULT.withOwner(LockOwner.of("reports", "pod-7"));
         DistributedSemaphore semaphore = DistributedSemaphore.on(client(kind), path, 3, options);
-        Permits two = semaphore.acquire(2, LIMIT);
-        Permits one = semaphore.acquire(1, LIMIT);
+        LockHandle two = semaphore.acquire(2, LIMIT);
+        LockHandle one = semaphore.acquire(LIMIT);
         assertThat(one.fencingToken()).isGreaterThan(two.fencingToken());
         List<LockParticipant> participants = get(semaphore.participantsAsync());
-        assertThat(participants).extracting(LockParticipant::path).containsExactlyInAnyOrder(concat(two, one));
+        assertThat(participants).extracting(LockParticipant::path).hasSize(3).endsWith(two.path(), one.path());
         assertThat(participants.get(1).fencingToken()).isEqualTo(two.fencingToken());
         assertThat(participants.get(2).fencingToken()).isEqualTo(one.fencingToken());
         assertThat(participants)
@@ -218,12 +219,13 @@ class SemaphoreIT extends RecipeSuite {
                 .hasMessageContaining("RELEASED")
                 .hasStackTraceContaining("SemaphoreIT");
         await().atMost(LIMIT).until(() -> told.equals(List.of(LockState.HELD, LockState.RELEASED)));
-        get(observer(kind).deleteAsync(one.paths().get(0)));
+        get(observer(kind).deleteAsync(one.path()));
         assertThat(get(one.lost())).isEqualTo(LostReason.NODE_DELETED);
     }
 
-    private static String[] concat(Permits first, Permits second) {
-        return Stream.concat(first.paths().stream(), second.paths().stream()).toArray(String[]::new);
+    /** The fence has one check for each permit. */
+    private int permitsOf(BackEnd kind, LockHandle handle) {
+        return handle.fence(observer(kind).transaction()).size();
     }
 
     @ParameterizedTest
@@ -231,14 +233,17 @@ class SemaphoreIT extends RecipeSuite {
     void theOldestHolderReceivesARequestForRevocation(BackEnd kind) throws Exception {
         DistributedSemaphore semaphore = DistributedSemaphore.on(client(kind), path, 3);
         assertThat(get(semaphore.requestRevocationAsync())).isEmpty();
-        Permits first = semaphore.acquire(2, LIMIT);
+        LockHandle first = semaphore.acquire(2, LIMIT);
         LockOptions options = LockOptions.DEFAULT.withRevocationGrace(SOON);
-        Permits second = DistributedSemaphore.on(client(kind), path, 3, options).acquire(1, LIMIT);
-        assertThat(get(semaphore.requestRevocationAsync()).orElseThrow().path()).isIn(first.paths());
+        LockHandle second =
+                DistributedSemaphore.on(client(kind), path, 3, options).acquire(LIMIT);
+        LockParticipant oldest = semaphore.participants().get(0);
+        assertThat(oldest.fencingToken()).isLessThan(first.fencingToken());
+        assertThat(get(semaphore.requestRevocationAsync()).orElseThrow().path()).isEqualTo(oldest.path());
         get(first.revocationRequested());
         assertHeld(first); // the holder may ignore the request
         get(first.releaseAsync());
-        assertThat(get(semaphore.requestRevocationAsync()).orElseThrow().path()).isIn(second.paths());
+        assertThat(get(semaphore.requestRevocationAsync()).orElseThrow().path()).isEqualTo(second.path());
         assertThat(get(second.lost())).isEqualTo(LostReason.REVOKED);
         awaitChildren(kind, path + "/leases", 0);
     }
@@ -248,13 +253,13 @@ class SemaphoreIT extends RecipeSuite {
     @OnBackEnds(slow = true)
     void aClosedSemaphoreGrantsNothing(BackEnd kind) throws Exception {
         DistributedSemaphore semaphore = DistributedSemaphore.open(client(kind), path, path + "-limit", 1);
-        Permits held = semaphore.acquire(1, LIMIT);
-        CompletableFuture<Permits> waiting = semaphore.acquireAsync(1, LIMIT);
+        LockHandle held = semaphore.acquire(LIMIT);
+        CompletableFuture<LockHandle> waiting = semaphore.acquireAsync(LIMIT);
         awaitChildren(kind, path + "/leases", 2);
         semaphore.close();
         get(held.releaseAsync());
         assertThatThrownBy(() -> get(waiting)).hasCauseInstanceOf(IllegalStateException.class);
-        assertThatThrownBy(() -> semaphore.acquireAsync(1, SOON)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> semaphore.acquireAsync(SOON)).isInstanceOf(IllegalStateException.class);
     }
 
     /** An acquisition that can no longer succeed must not block the queue. */
@@ -264,15 +269,15 @@ class SemaphoreIT extends RecipeSuite {
         Duration patience = Duration.ofMinutes(10);
         BatonClient client = client(kind);
         DistributedSemaphore semaphore = DistributedSemaphore.open(client, path, path + "-limit", 1);
-        Permits held = semaphore.acquire(1, LIMIT);
+        LockHandle held = semaphore.acquire(LIMIT);
         assertThat(get(client.checkWatchesAsync(path + "-limit", WatcherType.ANY)))
                 .isTrue();
-        CompletableFuture<Permits> first = semaphore.acquireAsync(1, patience);
+        CompletableFuture<LockHandle> first = semaphore.acquireAsync(patience);
         awaitChildren(kind, path + "/leases", 2);
-        CompletableFuture<Permits> second = semaphore.acquireAsync(1, patience);
+        CompletableFuture<LockHandle> second = semaphore.acquireAsync(patience);
         awaitChildren(kind, path + "/locks", 2);
         DistributedSemaphore others = closing(DistributedSemaphore.open(client(kind), path, path + "-limit", 1));
-        CompletableFuture<Permits> next = others.acquireAsync(1, patience);
+        CompletableFuture<LockHandle> next = others.acquireAsync(patience);
         awaitChildren(kind, path + "/locks", 3);
         semaphore.close();
         assertHeld(held);
@@ -295,15 +300,15 @@ class SemaphoreIT extends RecipeSuite {
     void releasedPermitsLeaveNoTimers(BackEnd kind) throws Exception {
         DistributedSemaphore semaphore =
                 DistributedSemaphore.on(client(kind), path, 2, LockOptions.DEFAULT.withMaxHold(Duration.ofHours(1)));
-        WeakReference<Permits> permits = released(semaphore);
+        WeakReference<LockHandle> permits = released(semaphore);
         await().atMost(LIMIT).until(() -> {
             System.gc();
             return permits.get() == null;
         });
     }
 
-    private static WeakReference<Permits> released(DistributedSemaphore semaphore) throws Exception {
-        Permits permits = semaphore.acquire(2, LIMIT);
+    private static WeakReference<LockHandle> released(DistributedSemaphore semaphore) throws Exception {
+        LockHandle permits = semaphore.acquire(2, LIMIT);
         get(permits.releaseAsync());
         return new WeakReference<>(permits);
     }
@@ -324,14 +329,14 @@ class SemaphoreIT extends RecipeSuite {
     @OnBackEnds
     void permitsAreLostTogether(BackEnd kind) throws Exception {
         DistributedSemaphore semaphore = DistributedSemaphore.on(client(kind), path, 3);
-        Permits three = semaphore.acquire(3, LIMIT);
-        get(observer(kind).deleteAsync(three.paths().get(1)));
+        LockHandle three = semaphore.acquire(3, LIMIT);
+        get(observer(kind).deleteAsync(semaphore.participants().get(1).path()));
         assertThat(get(three.lost())).isEqualTo(LostReason.NODE_DELETED);
         assertThat(three.state()).isEqualTo(LockState.LOST);
         assertThat(three.isHeld()).isFalse();
         awaitChildren(kind, path + "/leases", 0);
-        Permits brief = DistributedSemaphore.on(client(kind), path, 3, LockOptions.DEFAULT.withMaxHold(SOON))
-                .acquire(1, LIMIT);
+        LockHandle brief = DistributedSemaphore.on(client(kind), path, 3, LockOptions.DEFAULT.withMaxHold(SOON))
+                .acquire(LIMIT);
         assertThat(get(brief.lost())).isEqualTo(LostReason.HELD_TOO_LONG);
         awaitChildren(kind, path + "/leases", 0);
     }
@@ -340,8 +345,8 @@ class SemaphoreIT extends RecipeSuite {
     @OnBackEnds
     void anUnhealthyHolderLosesItsPermits(BackEnd kind) throws Exception {
         AtomicBoolean well = new AtomicBoolean(true);
-        LockOptions options = LockOptions.DEFAULT.withHealthCheck(well::get, SOON);
-        Permits two = DistributedSemaphore.on(client(kind), path, 2, options).acquire(2, LIMIT);
+        LockOptions options = LockOptions.DEFAULT.withHealthCheck(HealthCheck.polling(well::get, SOON));
+        LockHandle two = DistributedSemaphore.on(client(kind), path, 2, options).acquire(2, LIMIT);
         well.set(false); // not earlier, because the second permit can take some time
         assertThat(get(two.lost())).isEqualTo(LostReason.UNHEALTHY);
         awaitChildren(kind, path + "/leases", 0);
@@ -354,8 +359,8 @@ class SemaphoreIT extends RecipeSuite {
         DistributedSemaphore semaphore =
                 DistributedSemaphore.on(client, path, 3, LockOptions.DEFAULT.withTrace("request-4711"));
         assertThat(get(semaphore.permitsTakenAsync())).isZero();
-        Permits two = semaphore.acquire(2, LIMIT);
-        Permits one = semaphore.acquire(1, LIMIT);
+        LockHandle two = semaphore.acquire(2, LIMIT);
+        LockHandle one = semaphore.acquire(LIMIT);
         assertThat(get(semaphore.permitsTakenAsync())).isEqualTo(3);
         assertThat(get(semaphore.participantsAsync()))
                 .extracting(participant -> participant.owner().orElseThrow().trace())
@@ -375,8 +380,8 @@ class SemaphoreIT extends RecipeSuite {
         DistributedSemaphore semaphore = DistributedSemaphore.on(client(link, LONG_SESSION), path, 2);
         for (int round = 0; round < 25; round++) {
             link.cutAfterBytes(Direction.TO_CLIENT, round * 19L);
-            Permits permits = semaphore.acquire(2, LIMIT);
-            assertThat(permits.count()).isEqualTo(2);
+            LockHandle permits = semaphore.acquire(2, LIMIT);
+            assertThat(permitsOf(kind, permits)).isEqualTo(2);
             permits.release();
         }
         link.heal();
@@ -389,15 +394,15 @@ class SemaphoreIT extends RecipeSuite {
     void closingTheClientEndsWaitingAndHolding(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
         DistributedSemaphore semaphore = DistributedSemaphore.on(client, path, 1);
-        Permits held = semaphore.acquire(1, LIMIT);
-        CompletableFuture<Permits> waiting = semaphore.acquireAsync(1, LIMIT);
+        LockHandle held = semaphore.acquire(LIMIT);
+        CompletableFuture<LockHandle> waiting = semaphore.acquireAsync(LIMIT);
         awaitChildren(kind, path + "/leases", 2);
         client.close();
         assertThatThrownBy(() -> get(waiting))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(ClientClosedException.class);
         assertThat(get(held.lost())).isEqualTo(LostReason.CLIENT_CLOSED);
-        assertThatThrownBy(() -> semaphore.acquire(1, LIMIT)).isInstanceOf(ClientClosedException.class);
+        assertThatThrownBy(() -> semaphore.acquire(LIMIT)).isInstanceOf(ClientClosedException.class);
         awaitChildren(kind, path + "/leases", 0);
     }
 
@@ -414,7 +419,7 @@ class SemaphoreIT extends RecipeSuite {
                 InterProcessSemaphoreV2 theirs = new InterProcessSemaphoreV2(curator, path, 2);
                 runs.add(threads.submit(() -> {
                     for (int turn = 0; turn < TURNS; turn++) {
-                        Permits permit = ours.acquire(1, LIMIT);
+                        LockHandle permit = ours.acquire(LIMIT);
                         room.visit();
                         permit.release();
                     }
@@ -459,5 +464,35 @@ class SemaphoreIT extends RecipeSuite {
             }
             inside.decrementAndGet();
         }
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void tryAcquireWaitsUntilItsTimeout(BackEnd kind) throws Exception {
+        DistributedSemaphore semaphore = DistributedSemaphore.on(client(kind), path, 1);
+        LockHandle first = semaphore.tryAcquire(Duration.ZERO).orElseThrow();
+        assertThat(semaphore.tryAcquire(SOON)).isEmpty();
+        CompletableFuture<Optional<LockHandle>> second = semaphore.tryAcquireAsync(LIMIT);
+        CompletableFuture<LostReason> lost = new CompletableFuture<>();
+        first.onLost(lost::complete);
+        get(observer(kind).deleteAsync(first.path()));
+        assertThat(get(lost)).isEqualTo(LostReason.NODE_DELETED);
+        assertHeld(get(second).orElseThrow());
+    }
+
+    /** A check that never returns blocks one thread, however many permits the handle has. */
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void theHealthCheckRunsOnceForAllPermitsOfAHandle(BackEnd kind) throws Exception {
+        AtomicInteger checks = new AtomicInteger();
+        CompletableFuture<Boolean> never = new CompletableFuture<>();
+        closing(() -> never.complete(true));
+        HealthCheck hanging = HealthCheck.polling(() -> checks.incrementAndGet() > 0 && never.join(), LIMIT)
+                .withTimeout(Duration.ofSeconds(1));
+        LockHandle three = DistributedSemaphore.on(client(kind), path, 3, LockOptions.DEFAULT.withHealthCheck(hanging))
+                .acquire(3, LIMIT);
+        assertThat(get(three.lost())).isEqualTo(LostReason.UNHEALTHY);
+        awaitChildren(kind, path + "/leases", 0);
+        assertThat(checks).hasValue(1);
     }
 }

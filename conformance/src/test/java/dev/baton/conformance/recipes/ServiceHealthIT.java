@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.client.BatonClient;
 import dev.baton.conformance.harness.BackEnd;
 import dev.baton.conformance.harness.OnBackEnds;
-import dev.baton.recipes.discovery.HealthCheck;
+import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.discovery.InstanceState;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;

@@ -1,11 +1,11 @@
 package dev.baton.recipes.discovery;
 
 import dev.baton.client.BatonClient;
+import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.internal.contention.HealthChecker;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import java.util.concurrent.ScheduledFuture;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +28,7 @@ final class RegistrationHealthMonitor {
         this.check = check;
         this.registration = registration;
         this.status = new HealthStatus(check.interval().plus(check.timeout()).toNanos());
-        BooleanSupplier health = check.health();
-        this.checker = health == null
-                ? null
-                : new HealthChecker(health, check.interval(), check.timeout(), registration.path(), this::report);
+        this.checker = check.function() == null ? null : new HealthChecker(check, registration.path(), this::report);
     }
 
     void start() {
@@ -58,7 +55,7 @@ final class RegistrationHealthMonitor {
 
     /** Returns whether the application reports its health. */
     boolean isReportedByApplication() {
-        return check.health() == null;
+        return check.function() == null;
     }
 
     boolean isHealthy() {

@@ -5,6 +5,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.ClientHooks;
+import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.RecipeUtils;
@@ -79,6 +80,7 @@ public final class ServiceDiscovery {
     /**
      * Registers an instance whose state follows a health check. It is {@link InstanceState#UP} while the check is good,
      * and otherwise {@link InstanceState#STARTING}. {@link InstanceState#DRAINING} takes precedence over the check.
+     * Each good result expires, so an instance whose check hangs gets no calls.
      */
     public ServiceRegistration register(ServiceInstance instance, HealthCheck check) {
         boolean draining = instance.state() == InstanceState.DRAINING;

@@ -5,6 +5,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.MaintainedNode;
 import dev.baton.recipes.internal.node.RecipeTimer;

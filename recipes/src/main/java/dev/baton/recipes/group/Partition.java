@@ -2,7 +2,7 @@ package dev.baton.recipes.group;
 
 import dev.baton.client.Transaction;
 import dev.baton.recipes.FencedLease;
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.lock.LockHandle;
 import java.time.Duration;
 
 /**

@@ -8,6 +8,9 @@ import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.HealthCheck;
+import dev.baton.recipes.LockState;
+import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.ContentionDriver;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.HealthChecker;
@@ -21,7 +24,6 @@ import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.ElectionMachine;
 import dev.baton.recipes.internal.statemachine.ElectionMachine.Input;
 import dev.baton.recipes.internal.statemachine.ElectionMachine.Output;
-import dev.baton.recipes.internal.statemachine.NodeLossReason;
 import dev.baton.recipes.internal.statemachine.NotAdmittedReason;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -131,11 +133,10 @@ final class ElectionDriver {
             hasTask = true;
             addRunner(runner);
         }
-        LeaderOptions.Health health = options.health();
+        HealthCheck health = options.health();
         if (health != null) {
             onHealthCheck(false); // until the first check has succeeded
-            HealthChecker checker =
-                    new HealthChecker(health.check(), health.interval(), health.timeout(), path, this::onHealthCheck);
+            HealthChecker checker = new HealthChecker(health, path, this::onHealthCheck);
             checker.start();
             gone.whenComplete((done, error) -> checker.stop());
         }
@@ -337,7 +338,7 @@ final class ElectionDriver {
         }
 
         @Override
-        public void lost(NodeLossReason reason) {
+        public void lost(LostReason reason) {
             // the end of the run follows
         }
     }
@@ -377,7 +378,7 @@ final class ElectionDriver {
     }
 
     /** Reports when a leadership is suspended and when it continues. */
-    private final class LeaseListener implements Consumer<HeldNode.State> {
+    private final class LeaseListener implements Consumer<LockState> {
         private final Leadership subject;
         private boolean suspended;
 
@@ -386,11 +387,11 @@ final class ElectionDriver {
         }
 
         @Override
-        public void accept(HeldNode.State state) {
-            if (state == HeldNode.State.SUSPENDED) {
+        public void accept(LockState state) {
+            if (state == LockState.SUSPENDED) {
                 suspended = true;
                 calls.publish(listener -> listener.onSuspended(subject));
-            } else if (state == HeldNode.State.HELD && suspended) {
+            } else if (state == LockState.HELD && suspended) {
                 suspended = false;
                 calls.publish(listener -> listener.onResumed(subject));
             } else {
@@ -441,13 +442,13 @@ final class ElectionDriver {
         }
     }
 
-    private static EndReason reasonOf(NodeLossReason loss) {
+    private static EndReason reasonOf(LostReason loss) {
         return switch (loss) {
             case SESSION_LOST -> EndReason.SESSION_LOST;
             case NODE_DELETED -> EndReason.NODE_DELETED;
             case NODE_REPLACED, UNVERIFIABLE -> EndReason.UNVERIFIABLE;
             case CLIENT_CLOSED -> EndReason.CLIENT_CLOSED;
-            case REVOKED, EXPIRED -> EndReason.PREEMPTED;
+            case REVOKED, HELD_TOO_LONG -> EndReason.PREEMPTED;
             case UNHEALTHY -> EndReason.UNHEALTHY;
         };
     }

@@ -1,9 +1,10 @@
 package dev.baton.recipes.leader;
 
+import dev.baton.recipes.HealthCheck;
+import dev.baton.recipes.internal.contention.HealthChecker;
 import dev.baton.recipes.internal.node.HostName;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Options of a {@link LeaderLatch}. Immutable: each {@code with} method returns a changed copy. */
@@ -31,17 +32,12 @@ public final class LeaderOptions {
     /** The host name and the process id as the id, the layout of Curator's latch, and no health check. */
     public static final LeaderOptions DEFAULT = new LeaderOptions("", Layout.LATCH, null, null);
 
-    private static final Duration HEALTH_CHECK_TIMEOUT = Duration.ofSeconds(10);
-
-    /** The health check, the time between two checks, and how long one can take. */
-    record Health(BooleanSupplier check, Duration interval, Duration timeout) {}
-
     private final String id;
     private final Layout layout;
-    private final @Nullable Health health;
+    private final @Nullable HealthCheck health;
     private final @Nullable Duration revocationGrace;
 
-    private LeaderOptions(String id, Layout layout, @Nullable Health health, @Nullable Duration revocationGrace) {
+    private LeaderOptions(String id, Layout layout, @Nullable HealthCheck health, @Nullable Duration revocationGrace) {
 
         this.id = id;
         this.layout = layout;
@@ -67,25 +63,12 @@ public final class LeaderOptions {
     }
 
     /**
-     * Lets the process lead only while a health check succeeds. A check that takes longer than 10 s has failed.
+     * Lets the process lead only while a health check succeeds.
      *
-     * @param healthy returns whether the process can lead; runs on a separate thread. An exception counts as false
-     * @param interval the time between two checks; positive
+     * @param check from {@link HealthCheck#polling}
      */
-    public LeaderOptions withHealthCheck(BooleanSupplier healthy, Duration interval) {
-        return withHealthCheck(healthy, interval, HEALTH_CHECK_TIMEOUT);
-    }
-
-    /**
-     * Does the same as {@link #withHealthCheck(BooleanSupplier, Duration)} with another timeout.
-     *
-     * @param timeout how long a check can take; then it has failed, and the client interrupts its thread
-     */
-    public LeaderOptions withHealthCheck(BooleanSupplier healthy, Duration interval, Duration timeout) {
-        RecipeUtils.positiveOrNull("interval", interval);
-        RecipeUtils.positiveOrNull("timeout", timeout);
-        Health newHealth = new Health(healthy, interval, timeout);
-        return new LeaderOptions(id, layout, newHealth, revocationGrace);
+    public LeaderOptions withHealthCheck(HealthCheck check) {
+        return new LeaderOptions(id, layout, HealthChecker.requirePolling(check), revocationGrace);
     }
 
     /**
@@ -110,7 +93,7 @@ public final class LeaderOptions {
     }
 
     @Nullable
-    Health health() {
+    HealthCheck health() {
         return health;
     }
 

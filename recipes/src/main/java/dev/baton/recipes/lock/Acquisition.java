@@ -4,16 +4,16 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.ErrorContext;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.ContentionDriver;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.HeldNode;
 import dev.baton.recipes.internal.contention.SessionMonitor;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.NodeLossReason;
 import dev.baton.recipes.internal.statemachine.NotAdmittedReason;
 import dev.baton.wire.path.ZnodePath;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +54,16 @@ final class Acquisition<T> implements ContentionDriver.Listener {
                 .start(monitor);
     }
 
+    /** Returns the result of an acquisition, which is empty after a {@link LockTimeoutException}. */
+    static CompletableFuture<Optional<LockHandle>> emptyAfterTimeout(CompletableFuture<LockHandle> acquisition) {
+        CompletableFuture<Optional<LockHandle>> outcome = acquisition
+                .thenApply(Optional::of)
+                .exceptionallyCompose(error -> RecipeUtils.unwrapped(error) instanceof LockTimeoutException
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : CompletableFuture.failedFuture(error));
+        return RecipeUtils.cancelling(acquisition, outcome, taken -> taken.ifPresent(LockHandle::release));
+    }
+
     private CompletableFuture<T> start(SessionMonitor monitor) {
         ContentionDriver driver = ContentionDriver.start(monitor, spec, this);
         result.whenComplete((handle, error) -> {
@@ -66,7 +76,7 @@ final class Acquisition<T> implements ContentionDriver.Listener {
 
     @Override
     public boolean admitted(HeldNode held) {
-        return result.complete(granted.apply(new NodeHandle(held).applyLimits(options)));
+        return result.complete(granted.apply(NodeHandle.of(List.of(held), options)));
     }
 
     @Override
@@ -79,7 +89,7 @@ final class Acquisition<T> implements ContentionDriver.Listener {
     }
 
     @Override
-    public void lost(NodeLossReason reason) {
+    public void lost(LostReason reason) {
         result.completeExceptionally(new LockLostException(context(), "lost during its acquisition: " + reason));
     }
 

@@ -1,7 +1,6 @@
 package dev.baton.recipes.lock;
 
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.Followable;
@@ -30,32 +29,24 @@ final class AcquisitionReporter {
         callbacks.subscribe(calls, call -> call.accept(listener));
     }
 
-    /** Starts an acquisition, and reports it if there is a listener. Returns the future of the acquisition. */
+    /** Starts an acquisition, and reports it. Returns the future of the acquisition. */
     static CompletableFuture<LockHandle> waiting(
             Callbacks callbacks,
             String path,
-            LockOptions options,
+            LockListener listener,
             Supplier<CompletableFuture<LockHandle>> acquisition) {
-        LockListener listener = options.listener();
-        if (listener == null) {
-            return acquisition.get();
-        }
         AcquisitionReporter reporter = new AcquisitionReporter(callbacks, path, listener);
         CompletableFuture<LockHandle> result = acquisition.get();
         result.whenComplete((handle, error) -> reporter.ended(handle, error));
         return result;
     }
 
-    /** Starts an acquisition that does not wait, and reports it if there is a listener. */
+    /** Starts an acquisition that does not wait, and reports it. */
     static CompletableFuture<Optional<LockHandle>> immediate(
             Callbacks callbacks,
             String path,
-            LockOptions options,
+            LockListener listener,
             Supplier<CompletableFuture<Optional<LockHandle>>> acquisition) {
-        LockListener listener = options.listener();
-        if (listener == null) {
-            return acquisition.get();
-        }
         AcquisitionReporter reporter = new AcquisitionReporter(callbacks, path, listener);
         CompletableFuture<Optional<LockHandle>> result = acquisition.get();
         result.whenComplete((taken, error) -> reporter.ended(taken == null ? null : taken.orElse(null), error));

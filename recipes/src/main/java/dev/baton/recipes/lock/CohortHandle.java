@@ -4,12 +4,12 @@ import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.Followable;
+import dev.baton.recipes.internal.node.OrderedNotifier;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -22,20 +22,26 @@ final class CohortHandle implements LockHandle, Followable<LockState> {
     private final Runnable leave;
     private final CompletableFuture<LostReason> lost;
     private final AtomicBoolean released = new AtomicBoolean();
-    private final LockStateRelay states;
+    private final OrderedNotifier<LockState> states = new OrderedNotifier<>();
+    private final ListenerRegistration sharedStates;
     private final Callbacks callbacks;
 
     CohortHandle(LockHandle shared, Runnable leave) {
         this.shared = shared;
         this.leave = leave;
         this.lost = new CompletableFuture<>();
-        this.states = new LockStateRelay(shared);
-        this.callbacks = CallbackThreads.of(shared);
+        this.sharedStates = Followable.<LockState>follow(shared, this::publish, shared::addListener);
+        this.callbacks = Followable.callbacksOf(shared);
         CallbackFuture.sourceOf(shared.lost()).thenAccept(reason -> {
             if (!released.get()) {
                 lost.complete(reason);
             }
         });
+    }
+
+    private void publish(LockState state) {
+        states.publish(state);
+        states.deliver();
     }
 
     @Override
@@ -93,7 +99,9 @@ final class CohortHandle implements LockHandle, Followable<LockState> {
 
     @Override
     public ListenerRegistration follow(Consumer<LockState> listener) {
-        return states.subscribe(listener);
+        ListenerRegistration registration = states.subscribe(listener);
+        states.deliver();
+        return registration;
     }
 
     @Override
@@ -109,7 +117,8 @@ final class CohortHandle implements LockHandle, Followable<LockState> {
     @Override
     public void release() {
         if (state() != LockState.LOST && released.compareAndSet(false, true)) {
-            states.end(LockState.RELEASED);
+            sharedStates.close();
+            publish(LockState.RELEASED);
         }
         leave.run();
     }

@@ -3,7 +3,6 @@ package dev.baton.recipes.lock;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.node.OrderedNotifier;
 import dev.baton.recipes.internal.node.RecipeTimer;
@@ -103,9 +102,9 @@ public final class CohortLock implements FencedLock {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("timeout is " + timeout + "; it must be positive");
         }
-        Member member = new Member(new CompletableFuture<>(), CurrentTrace.capture(lock));
+        Member member = new Member(new CompletableFuture<>(), QueueLock.withCurrentTrace(lock));
         post(() -> join(member, timeout));
-        return CallbackThreads.of(lock).result(member.result(), LockHandle::release);
+        return QueueLock.callbacksOf(lock).result(member.result(), LockHandle::release);
     }
 
     /** Acquires the lock if no member of this process and no other participant holds it or waits for it. */

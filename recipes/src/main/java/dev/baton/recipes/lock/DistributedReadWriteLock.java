@@ -3,7 +3,6 @@ package dev.baton.recipes.lock;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.NoNodeException;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.SessionMonitor;
@@ -11,7 +10,6 @@ import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.wire.path.ZnodePath;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,19 +34,16 @@ public final class DistributedReadWriteLock {
     private final BatonClient client;
     private final Callbacks callbacks;
     private final String path;
-    private final LockOptions options;
-    private final SessionMonitor monitor;
-    private final Side readers;
-    private final Side writers;
+    private final QueueLock readers;
+    private final QueueLock writers;
 
     private DistributedReadWriteLock(String path, LockOptions options, SessionMonitor monitor) {
         this.client = monitor.client();
         this.callbacks = monitor.callbacks();
         this.path = Acquisition.checkedPath(path);
-        this.options = options.requireCuratorLayout("a read-write lock");
-        this.monitor = monitor;
-        this.readers = new Side("read", AdmissionRule.READER_LABEL, AdmissionRule.READER);
-        this.writers = new Side("write", AdmissionRule.WRITER_LABEL, AdmissionRule.WRITER);
+        options.requireCuratorLayout("a read-write lock");
+        this.readers = new QueueLock(monitor, path, AdmissionRule.READER_LABEL, AdmissionRule.READER, options);
+        this.writers = new QueueLock(monitor, path, AdmissionRule.WRITER_LABEL, AdmissionRule.WRITER, options);
     }
 
     /**
@@ -97,24 +92,21 @@ public final class DistributedReadWriteLock {
     /** Changes the write lock to the read lock, as {@link #downgrade}. */
     @CheckReturnValue
     public CompletableFuture<LockHandle> downgradeAsync(LockHandle writer) {
-        return callbacks.result(
-                AcquisitionReporter.waiting(
-                        callbacks, path, options, () -> exchange(writer, client.operationTimeout())),
-                LockHandle::release);
-    }
-
-    private CompletableFuture<LockHandle> exchange(LockHandle writer, Duration timeout) {
         String name = ZnodePath.name(writer.path());
         if (!ZnodePath.parent(writer.path()).equals(path) || !name.contains(AdmissionRule.WRITER_LABEL)) {
             throw new IllegalArgumentException(writer + " does not hold the write lock of " + this);
         }
         ContentionSpec spec = ContentionSpec.of(
-                        path, AdmissionRule.READER_LABEL, AdmissionRule.readerBehind(name), true, timeout)
+                        path,
+                        AdmissionRule.READER_LABEL,
+                        AdmissionRule.readerBehind(name),
+                        true,
+                        client.operationTimeout())
                 .withReplaced(name)
-                .withData(options.ownerForCurrentThread()::encode);
-        CompletableFuture<LockHandle> reader = Acquisition.lock(monitor, spec, options);
+                .withData(readers.options.ownerForCurrentThread()::encode);
+        CompletableFuture<LockHandle> reader = readers.acquire(() -> spec);
         reader.thenRun(writer::release);
-        return reader;
+        return callbacks.result(reader, LockHandle::release);
     }
 
     /**
@@ -158,71 +150,5 @@ public final class DistributedReadWriteLock {
     @Override
     public String toString() {
         return "DistributedReadWriteLock[" + path + "]";
-    }
-
-    /** The read lock or the write lock. */
-    final class Side implements FencedLock {
-        final String name;
-        private final String label;
-        private final AdmissionRule rule;
-
-        Side(String name, String label, AdmissionRule rule) {
-            this.name = name;
-            this.label = label;
-            this.rule = rule;
-        }
-
-        BatonClient client() {
-            return client;
-        }
-
-        Callbacks callbacks() {
-            return callbacks;
-        }
-
-        Side withCurrentTrace() {
-            if (!options.hasChangingTrace()) {
-                return this;
-            }
-            DistributedReadWriteLock traced = new DistributedReadWriteLock(path, options.withCurrentTrace(), monitor);
-            return this == readers ? traced.readers : traced.writers;
-        }
-
-        @Override
-        public String path() {
-            return path;
-        }
-
-        @Override
-        public CompletableFuture<LockHandle> lockAsync(Duration timeout) {
-            return callbacks.result(
-                    AcquisitionReporter.waiting(callbacks, path, options, () -> contend(timeout)), LockHandle::release);
-        }
-
-        private CompletableFuture<LockHandle> contend(Duration timeout) {
-            return Acquisition.lock(monitor, contentionSpec(true, timeout), options);
-        }
-
-        @Override
-        public CompletableFuture<Optional<LockHandle>> tryLockAsync() {
-            return callbacks.result(
-                    AcquisitionReporter.immediate(callbacks, path, options, this::tryOnce),
-                    taken -> taken.ifPresent(LockHandle::release));
-        }
-
-        private CompletableFuture<Optional<LockHandle>> tryOnce() {
-            ContentionSpec spec = contentionSpec(false, client.operationTimeout());
-            return Acquisition.tryLock(monitor, spec, options);
-        }
-
-        private ContentionSpec contentionSpec(boolean waits, Duration timeout) {
-            return ContentionSpec.of(path, label, rule, waits, timeout)
-                    .withData(options.ownerForCurrentThread()::encode);
-        }
-
-        @Override
-        public String toString() {
-            return "DistributedReadWriteLock[" + path + ", " + name + "]";
-        }
     }
 }

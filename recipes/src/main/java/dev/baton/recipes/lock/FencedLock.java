@@ -2,9 +2,7 @@ package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.error.BatonException;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LockLostException;
-import dev.baton.recipes.LockedTask;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import java.time.Duration;
 import java.util.Optional;
@@ -63,7 +61,7 @@ public interface FencedLock {
      */
     @CheckReturnValue
     default CompletableFuture<Optional<LockHandle>> tryLockAsync(Duration timeout) {
-        return timeout.isZero() ? tryLockAsync() : TimedAttempt.of(lockAsync(timeout));
+        return timeout.isZero() ? tryLockAsync() : Acquisition.emptyAfterTimeout(lockAsync(timeout));
     }
 
     /**
@@ -78,7 +76,7 @@ public interface FencedLock {
      */
     @CheckReturnValue
     default LockHandle lock(Duration timeout) throws InterruptedException {
-        CallbackThreads.checkBlockingCall(this);
+        QueueLock.checkBlockingCall(this);
         return RecipeUtils.await(lockAsync(timeout), LockHandle::release);
     }
 
@@ -93,7 +91,7 @@ public interface FencedLock {
      */
     @CheckReturnValue
     default Optional<LockHandle> tryLock() throws InterruptedException {
-        CallbackThreads.checkBlockingCall(this);
+        QueueLock.checkBlockingCall(this);
         return RecipeUtils.await(tryLockAsync(), handle -> handle.ifPresent(LockHandle::release));
     }
 

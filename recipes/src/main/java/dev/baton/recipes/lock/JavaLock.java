@@ -1,9 +1,6 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.client.BatonClient;
 import dev.baton.client.error.ErrorContext;
-import dev.baton.client.internal.ClientHooks;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.internal.node.RecipeUtils;
@@ -62,11 +59,8 @@ public final class JavaLock implements Lock {
     }
 
     private static Object identityOf(FencedLock lock) {
-        if (lock instanceof Mutex mutex) {
-            return ClientHooks.<BatonClient>nodeKey(mutex.client(), mutex.path());
-        }
-        if (lock instanceof DistributedReadWriteLock.Side side) {
-            return Map.entry(side.name, ClientHooks.<BatonClient>nodeKey(side.client(), side.path()));
+        if (lock instanceof QueueLock one) {
+            return one.identity();
         }
         return lock instanceof MultiLock several
                 ? several.locks().stream().map(JavaLock::identityOf).toList()

@@ -1,6 +1,5 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LostReason;
 import java.time.Duration;
 

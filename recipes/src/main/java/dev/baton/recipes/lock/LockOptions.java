@@ -1,10 +1,10 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.LostReason;
+import dev.baton.recipes.internal.contention.HealthChecker;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +45,6 @@ public final class LockOptions {
     /** No limits, no health check, and an owner without names. */
     public static final LockOptions DEFAULT = new LockOptions(new Values());
 
-    private static final Duration HEALTH_CHECK_TIMEOUT = Duration.ofSeconds(10);
-
     private final Values values;
 
     /** The values; they change only before the options exist. */
@@ -55,9 +53,7 @@ public final class LockOptions {
         private Layout layout = Layout.CURATOR;
         private @Nullable Duration maxHold;
         private @Nullable Duration revocationGrace;
-        private @Nullable BooleanSupplier healthCheck;
-        private Duration healthCheckInterval = HEALTH_CHECK_TIMEOUT;
-        private Duration healthCheckTimeout = HEALTH_CHECK_TIMEOUT;
+        private @Nullable HealthCheck healthCheck;
         private @Nullable Supplier<@Nullable String> trace;
         private @Nullable LockListener listener;
 
@@ -68,8 +64,6 @@ public final class LockOptions {
             copy.maxHold = maxHold;
             copy.revocationGrace = revocationGrace;
             copy.healthCheck = healthCheck;
-            copy.healthCheckInterval = healthCheckInterval;
-            copy.healthCheckTimeout = healthCheckTimeout;
             copy.trace = trace;
             copy.listener = listener;
             return copy;
@@ -110,32 +104,16 @@ public final class LockOptions {
     }
 
     /**
-     * Holds the lock only while a health check succeeds, with a timeout of ten seconds for each check. See
-     * {@link #withHealthCheck(BooleanSupplier, Duration, Duration)}.
-     */
-    public LockOptions withHealthCheck(BooleanSupplier healthy, Duration interval) {
-        return withHealthCheck(healthy, interval, HEALTH_CHECK_TIMEOUT);
-    }
-
-    /**
      * Holds the lock only while a health check succeeds, because a process with a live session can still be unable to
      * work. The first check follows the acquisition. When a check fails, the client gives up the lock with
      * {@link LostReason#UNHEALTHY}. It first cancels tasks under {@link LockHandle#run} and
      * {@link FencedLock#withLock}, and then removes the znode.
      *
-     * @param healthy returns whether the process can work; runs on a separate thread. An exception counts as false
-     * @param interval the time between the end of a check and the next one; positive
-     * @param timeout how long a check can take before it counts as failed and its thread is interrupted; positive.
-     *     Choose a time that is longer than the pauses of a healthy process
+     * @param check from {@link HealthCheck#polling}
      */
-    public LockOptions withHealthCheck(BooleanSupplier healthy, Duration interval, Duration timeout) {
-        RecipeUtils.positiveOrNull("interval", interval);
-        RecipeUtils.positiveOrNull("timeout", timeout);
-        return with(v -> {
-            v.healthCheck = healthy;
-            v.healthCheckInterval = interval;
-            v.healthCheckTimeout = timeout;
-        });
+    public LockOptions withHealthCheck(HealthCheck check) {
+        HealthChecker.requirePolling(check);
+        return with(v -> v.healthCheck = check);
     }
 
     /** Adds the id that logs and traces use for the work under the lock, for {@link LockOwner#trace()}. */
@@ -173,12 +151,12 @@ public final class LockOptions {
     }
 
     /** Returns the owner. */
-    public LockOwner owner() {
+    LockOwner owner() {
         return values.owner;
     }
 
     /** Returns the owner with the host, the process, the calling thread and the current trace. */
-    public LockOwner ownerForCurrentThread() {
+    LockOwner ownerForCurrentThread() {
         LockOwner here = values.owner.forCurrentThread();
         Supplier<@Nullable String> trace = values.trace;
         String now = trace == null ? null : trace.get();
@@ -186,28 +164,21 @@ public final class LockOptions {
     }
 
     /** Returns how long a holder can keep the lock; null for no limit. */
-    public @Nullable Duration maxHold() {
+    @Nullable
+    Duration maxHold() {
         return values.maxHold;
     }
 
     /** Returns how long a holder can keep the lock after a request for revocation; null for no limit. */
-    public @Nullable Duration revocationGrace() {
+    @Nullable
+    Duration revocationGrace() {
         return values.revocationGrace;
     }
 
     /** Returns the health check; null if there is none. */
-    public @Nullable BooleanSupplier healthCheck() {
+    @Nullable
+    HealthCheck healthCheck() {
         return values.healthCheck;
-    }
-
-    /** Returns the time between two health checks. */
-    public Duration healthCheckInterval() {
-        return values.healthCheckInterval;
-    }
-
-    /** Returns how long a health check can take. */
-    public Duration healthCheckTimeout() {
-        return values.healthCheckTimeout;
     }
 
     Layout layout() {
@@ -229,11 +200,10 @@ public final class LockOptions {
         return values.trace == null ? this : withTrace(ownerForCurrentThread().trace());
     }
 
-    /** Returns these options, or throws an exception if the recipe has no choice of layouts. */
-    LockOptions requireCuratorLayout(String recipe) {
+    /** Throws an exception if the recipe has no choice of layouts. */
+    void requireCuratorLayout(String recipe) {
         if (values.layout != Layout.CURATOR) {
             throw new IllegalArgumentException(recipe + " has no layout " + values.layout + "; only a mutex has it");
         }
-        return this;
     }
 }

@@ -2,7 +2,6 @@ package dev.baton.recipes.lock;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.ErrorContext;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.node.RecipeTimer;
@@ -65,7 +64,8 @@ final class LockResumption {
 
     private void proceed(String name) {
         Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
-        CompletableFuture<LockHandle> taken = mutex.resumeAsync(new ContentionSpec.ExistingNode(name, token), left);
+        CompletableFuture<LockHandle> taken =
+                mutex.acquire(() -> mutex.spec(false, left).withExisting(new ContentionSpec.ExistingNode(name, token)));
         taken.whenComplete((handle, error) -> {
             if (error != null) {
                 result.completeExceptionally(RecipeUtils.unwrapped(error));

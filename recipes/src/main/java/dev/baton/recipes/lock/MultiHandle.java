@@ -3,7 +3,6 @@ package dev.baton.recipes.lock;
 import dev.baton.client.Transaction;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.node.Callbacks;
@@ -14,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The handle of a {@link MultiLock}: the handles of its locks, in the order of their acquisition. */
+/** The handle of a {@link MultiLock} or of several permits: the handles of the parts, in the order of their acquisition. */
 final class MultiHandle implements LockHandle, Followable<LockState> {
     private final List<LockHandle> parts;
     private final CompletableFuture<LostReason> lost = new CompletableFuture<>();
@@ -27,7 +26,7 @@ final class MultiHandle implements LockHandle, Followable<LockState> {
 
     MultiHandle(List<LockHandle> parts) {
         this.parts = List.copyOf(parts);
-        this.callbacks = CallbackThreads.of(parts.get(0));
+        this.callbacks = Followable.callbacksOf(parts.get(0));
         for (LockHandle part : this.parts) {
             Followable.<LockState>follow(part, state -> partChanged(), part::addListener);
             CallbackFuture.sourceOf(part.lost()).thenAccept(this::partLost);

@@ -3,7 +3,6 @@ package dev.baton.recipes.lock;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.internal.node.RecipeTimer;
@@ -63,7 +62,7 @@ public final class MultiLock implements FencedLock {
     }
 
     MultiLock withCurrentTrace() {
-        return new MultiLock(locks.stream().map(CurrentTrace::capture).toList());
+        return new MultiLock(locks.stream().map(QueueLock::withCurrentTrace).toList());
     }
 
     /** Returns all paths in the order of acquisition, separated by commas. */
@@ -85,7 +84,7 @@ public final class MultiLock implements FencedLock {
                     lock.lockAsync(Duration.ofNanos(Math.max(1, deadline - System.nanoTime()))));
             return new Pending(one, one.thenApply(Optional::of));
         };
-        return CallbackThreads.of(this)
+        return QueueLock.callbacksOf(this)
                 .result(
                         new SequentialAcquisition<LockHandle>(withCurrentTrace().locks, step, handle -> handle, null)
                                 .start(),
@@ -99,7 +98,7 @@ public final class MultiLock implements FencedLock {
             CompletableFuture<Optional<LockHandle>> one = CallbackFuture.sourceOf(lock.tryLockAsync());
             return new Pending(one, one);
         };
-        return CallbackThreads.of(this)
+        return QueueLock.callbacksOf(this)
                 .result(
                         new SequentialAcquisition<>(
                                         withCurrentTrace().locks, step, Optional::of, Optional.<LockHandle>empty())

@@ -2,15 +2,12 @@ package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LostReason;
-import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.SessionMonitor;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -46,19 +43,14 @@ import java.util.concurrent.CompletableFuture;
  * lock. The client creates the lock's path as a container, or as a persistent znode if the server has no containers.
  * {@link LockOptions.Layout#KAZOO} shares the lock with kazoo's clients instead.
  */
-public final class Mutex implements FencedLock {
+public final class Mutex extends QueueLock {
     private final BatonClient client;
     private final Callbacks callbacks;
-    private final String path;
-    private final LockOptions options;
-    private final SessionMonitor monitor;
 
-    private Mutex(String path, LockOptions options, SessionMonitor monitor) {
+    private Mutex(SessionMonitor monitor, String path, LockOptions options) {
+        super(monitor, path, options.layout().label(), AdmissionRule.MUTEX, options);
         this.client = monitor.client();
         this.callbacks = monitor.callbacks();
-        this.path = Acquisition.checkedPath(path);
-        this.options = options;
-        this.monitor = monitor;
     }
 
     /**
@@ -72,47 +64,7 @@ public final class Mutex implements FencedLock {
 
     /** Returns the mutex at a path, with options. Sends no request. */
     public static Mutex on(BatonClient client, String path, LockOptions options) {
-        return new Mutex(path, options, new SessionMonitor(client, path));
-    }
-
-    Mutex withCurrentTrace() {
-        return !options.hasChangingTrace() ? this : new Mutex(path, options.withCurrentTrace(), monitor);
-    }
-
-    @Override
-    public String path() {
-        return path;
-    }
-
-    BatonClient client() {
-        return client;
-    }
-
-    Callbacks callbacks() {
-        return callbacks;
-    }
-
-    @Override
-    @CheckReturnValue
-    public CompletableFuture<LockHandle> lockAsync(Duration timeout) {
-        return callbacks.result(
-                AcquisitionReporter.waiting(callbacks, path, options, () -> contend(timeout)), LockHandle::release);
-    }
-
-    private CompletableFuture<LockHandle> contend(Duration timeout) {
-        return Acquisition.lock(monitor, contentionSpec(true, timeout), options);
-    }
-
-    @Override
-    @CheckReturnValue
-    public CompletableFuture<Optional<LockHandle>> tryLockAsync() {
-        return callbacks.result(
-                AcquisitionReporter.immediate(callbacks, path, options, this::tryOnce),
-                taken -> taken.ifPresent(LockHandle::release));
-    }
-
-    private CompletableFuture<Optional<LockHandle>> tryOnce() {
-        return Acquisition.tryLock(monitor, contentionSpec(false, client.operationTimeout()), options);
+        return new Mutex(new SessionMonitor(client, Acquisition.checkedPath(path)), path, options);
     }
 
     /**
@@ -139,15 +91,6 @@ public final class Mutex implements FencedLock {
                 LockResumption.begin(this, client, fencingToken, client.operationTimeout()), LockHandle::release);
     }
 
-    CompletableFuture<LockHandle> resumeAsync(ContentionSpec.ExistingNode existing, Duration timeout) {
-        return AcquisitionReporter.waiting(callbacks, path, options, () -> continueWith(existing, timeout));
-    }
-
-    private CompletableFuture<LockHandle> continueWith(ContentionSpec.ExistingNode existing, Duration timeout) {
-        ContentionSpec spec = contentionSpec(false, timeout).withExisting(existing);
-        return Acquisition.lock(monitor, spec, options);
-    }
-
     /** Returns the holder and then the waiting participants in their order, as the connected server knows them. */
     public List<LockParticipant> participants() throws InterruptedException {
         return RecipeUtils.await(client, this::participantsAsync);
@@ -156,7 +99,7 @@ public final class Mutex implements FencedLock {
     /** Returns the holder and the waiting participants, as {@link #participants()}. */
     @CheckReturnValue
     public CompletableFuture<List<LockParticipant>> participantsAsync() {
-        return callbacks.result(LockParticipants.list(client, path));
+        return callbacks.result(LockParticipants.list(client, path()));
     }
 
     /**
@@ -172,19 +115,6 @@ public final class Mutex implements FencedLock {
     /** Asks the holder to release the lock, as {@link #requestRevocation()}. */
     @CheckReturnValue
     public CompletableFuture<Optional<LockParticipant>> requestRevocationAsync() {
-        return callbacks.unwrappedResult(LockParticipants.revokeFirst(client, path));
-    }
-
-    private ContentionSpec contentionSpec(boolean waits, Duration timeout) {
-        LockOwner owner = options.ownerForCurrentThread();
-        LockOptions.Layout layout = options.layout();
-        return ContentionSpec.of(path, layout.label(), AdmissionRule.MUTEX, waits, timeout)
-                .withData(owner::encode)
-                .withPersistentParent(!layout.hasContainer());
-    }
-
-    @Override
-    public String toString() {
-        return "Mutex[" + path + "]";
+        return callbacks.unwrappedResult(LockParticipants.revokeFirst(client, path()));
     }
 }

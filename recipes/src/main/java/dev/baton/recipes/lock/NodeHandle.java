@@ -4,7 +4,7 @@ import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
@@ -14,26 +14,41 @@ import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.Followable;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.NodeLossReason;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
-/** The handle of a lock with one znode. */
+/** The handle of a lock or a permit with one znode. */
 final class NodeHandle implements LockHandle, Followable<LockState> {
     private static final Logger LOG = SafeLogger.of(Mutex.class);
 
     private final HeldNode held;
-    private final CompletableFuture<LostReason> lost;
 
-    NodeHandle(HeldNode held) {
+    private NodeHandle(HeldNode held) {
         this.held = held;
-        this.lost = held.lost().thenApply(NodeHandle::reasonOf);
-        lost.thenAccept(this::logLoss);
+        held.lost().thenAccept(this::logLoss);
+    }
+
+    /** Returns the handle for the znodes of one acquisition, and starts the limits and the health check of the options. */
+    static LockHandle of(List<HeldNode> nodes, LockOptions options) {
+        List<LockHandle> parts = new ArrayList<>(nodes.size());
+        for (HeldNode node : nodes) {
+            NodeHandle part = new NodeHandle(node);
+            Duration grace = options.revocationGrace();
+            if (grace != null) {
+                node.revocation().thenRun(() -> part.giveUpAfter(grace, LostReason.REVOKED));
+            }
+            if (parts.isEmpty()) {
+                part.limitHold(options); // once for the handle: the loss of one part is the loss of all
+            }
+            parts.add(part);
+        }
+        return parts.size() == 1 ? parts.get(0) : new MultiHandle(parts);
     }
 
     private void logLoss(LostReason reason) {
@@ -42,42 +57,31 @@ final class NodeHandle implements LockHandle, Followable<LockState> {
         }
     }
 
-    /** Starts the limits and the health check of the options. */
-    NodeHandle applyLimits(LockOptions options) {
+    private void limitHold(LockOptions options) {
         Duration maxHold = options.maxHold();
         if (maxHold != null) {
-            giveUpAfter(maxHold, NodeLossReason.EXPIRED);
+            giveUpAfter(maxHold, LostReason.HELD_TOO_LONG);
         }
-        Duration grace = options.revocationGrace();
-        if (grace != null) {
-            held.revocation().thenRun(() -> giveUpAfter(grace, NodeLossReason.REVOKED));
+        HealthCheck check = options.healthCheck();
+        if (check != null) {
+            HealthChecker checker = new HealthChecker(check, this, healthy -> {
+                if (!healthy) {
+                    held.giveUp(LostReason.UNHEALTHY);
+                }
+            });
+            checker.start();
+            whenOver(checker::stop);
         }
-        BooleanSupplier healthCheck = options.healthCheck();
-        if (healthCheck != null) {
-            giveUpWhenUnhealthy(healthCheck, options);
-        }
-        return this;
     }
 
-    private void giveUpWhenUnhealthy(BooleanSupplier healthCheck, LockOptions options) {
-        HealthChecker checker = new HealthChecker(
-                healthCheck, options.healthCheckInterval(), options.healthCheckTimeout(), this, healthy -> {
-                    if (!healthy) {
-                        held.giveUp(NodeLossReason.UNHEALTHY);
-                    }
-                });
-        checker.start();
-        whenOver(checker::stop);
-    }
-
-    private void giveUpAfter(Duration wait, NodeLossReason reason) {
+    private void giveUpAfter(Duration wait, LostReason reason) {
         ScheduledFuture<?> timer = RecipeTimer.after(wait, () -> held.giveUp(reason));
         whenOver(() -> timer.cancel(false));
     }
 
     private void whenOver(Runnable action) {
         var unused = held.addListener(state -> {
-            if (state == HeldNode.State.LOST || state == HeldNode.State.RELEASED) {
+            if (state == LockState.LOST || state == LockState.RELEASED) {
                 action.run();
             }
         });
@@ -100,7 +104,7 @@ final class NodeHandle implements LockHandle, Followable<LockState> {
 
     @Override
     public LockState state() {
-        return stateOf(held.state());
+        return held.state();
     }
 
     @Override
@@ -124,7 +128,7 @@ final class NodeHandle implements LockHandle, Followable<LockState> {
 
     @Override
     public CompletableFuture<LostReason> lost() {
-        return callbacks().result(lost.copy());
+        return callbacks().result(held.lost());
     }
 
     @Override
@@ -139,7 +143,7 @@ final class NodeHandle implements LockHandle, Followable<LockState> {
 
     @Override
     public ListenerRegistration follow(Consumer<LockState> listener) {
-        return held.addListener(state -> listener.accept(stateOf(state)));
+        return held.addListener(listener);
     }
 
     @Override
@@ -162,28 +166,6 @@ final class NodeHandle implements LockHandle, Followable<LockState> {
     public CompletableFuture<Void> releaseAsync() {
         release();
         return callbacks().result(held.gone());
-    }
-
-    static LostReason reasonOf(NodeLossReason loss) {
-        return switch (loss) {
-            case SESSION_LOST -> LostReason.SESSION_LOST;
-            case NODE_DELETED -> LostReason.NODE_DELETED;
-            case NODE_REPLACED -> LostReason.NODE_REPLACED;
-            case UNVERIFIABLE -> LostReason.UNVERIFIABLE;
-            case CLIENT_CLOSED -> LostReason.CLIENT_CLOSED;
-            case REVOKED -> LostReason.REVOKED;
-            case EXPIRED -> LostReason.HELD_TOO_LONG;
-            case UNHEALTHY -> LostReason.UNHEALTHY;
-        };
-    }
-
-    private static LockState stateOf(HeldNode.State state) {
-        return switch (state) {
-            case HELD -> LockState.HELD;
-            case SUSPENDED -> LockState.SUSPENDED;
-            case LOST -> LockState.LOST;
-            case RELEASED -> LockState.RELEASED;
-        };
     }
 
     private ErrorContext context() {

@@ -1,5 +1,6 @@
 /**
- * Locks. Begin with {@link dev.baton.recipes.lock.Mutex}, and hold it with a {@link dev.baton.recipes.LockHandle}.
+ * Locks and the semaphore.
+ * Begin with {@link dev.baton.recipes.lock.Mutex}, and hold it with a {@link dev.baton.recipes.lock.LockHandle}.
  *
  * <pre>{@code
  * Mutex mutex = Mutex.on(client, "/locks/ledger");

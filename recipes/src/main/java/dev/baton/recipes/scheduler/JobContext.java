@@ -2,7 +2,7 @@ package dev.baton.recipes.scheduler;
 
 import dev.baton.client.Transaction;
 import dev.baton.recipes.FencedLease;
-import dev.baton.recipes.LockContext;
+import dev.baton.recipes.lock.LockContext;
 import java.time.Duration;
 import java.time.Instant;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
+import dev.baton.recipes.HealthCheck;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -16,8 +17,8 @@ class LeaderLatchTest {
     @Test
     void aSecondStartAddsNoHealthCheck() {
         AtomicInteger checks = new AtomicInteger();
-        LeaderOptions options =
-                LeaderOptions.of("one").withHealthCheck(() -> checks.incrementAndGet() > 0, Duration.ofHours(1));
+        LeaderOptions options = LeaderOptions.of("one")
+                .withHealthCheck(HealthCheck.polling(() -> checks.incrementAndGet() > 0, Duration.ofHours(1)));
         try (BatonClient client = BatonClient.connect(NO_SERVER);
                 LeaderLatch latch = LeaderLatch.on(client, "/leader", options)) {
             latch.start();

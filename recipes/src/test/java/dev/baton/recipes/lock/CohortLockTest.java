@@ -2,7 +2,6 @@ package dev.baton.recipes.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.internal.node.SilentServer;
 import java.io.IOException;
 import java.time.Duration;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.internal.node.SilentServer;
 import java.io.IOException;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package dev.baton.simulation.client;
 
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateChange;
+import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.ContentionMachine;
-import dev.baton.recipes.internal.statemachine.NodeLossReason;
 import dev.baton.recipes.internal.statemachine.NotAdmittedReason;
 import dev.baton.recipes.internal.statemachine.OwnNode;
 import dev.baton.simulation.context.CoveragePoint;
@@ -198,7 +198,7 @@ public final class LockProgram implements Program {
         }
 
         @Override
-        public void lost(NodeLossReason reason) {
+        public void lost(LostReason reason) {
             workload.context.reached(CoveragePoint.LOCK_LOST);
             useLate();
             hold = Hold.NONE;

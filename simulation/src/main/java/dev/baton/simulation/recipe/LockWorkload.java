@@ -1,10 +1,10 @@
 package dev.baton.simulation.recipe;
 
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.lock.CohortLock;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
 import dev.baton.recipes.lock.FencedLock;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockTimeoutException;
 import dev.baton.recipes.lock.MultiLock;

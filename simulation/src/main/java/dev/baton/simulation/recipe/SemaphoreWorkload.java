@@ -1,15 +1,19 @@
 package dev.baton.simulation.recipe;
 
-import dev.baton.recipes.semaphore.DistributedSemaphore;
-import dev.baton.recipes.semaphore.Permits;
+import dev.baton.recipes.lock.DistributedSemaphore;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.server.tree.Znode;
 import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
+import dev.baton.simulation.context.ViolationError;
 import dev.baton.simulation.recipe.HolderChecker.Hold;
+import dev.baton.wire.path.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Takes one or more permits and releases them. If the limit is shared, it sometimes changes the limit. */
@@ -60,15 +64,15 @@ final class SemaphoreWorkload extends RecipeProgram {
             return;
         }
         // Several permits need a timeout: a lower limit may never allow so many.
-        CompletableFuture<Permits> call = now.acquireAsync(count, count == 1 ? patience() : timeout());
+        CompletableFuture<LockHandle> call = now.acquireAsync(count, count == 1 ? patience() : timeout());
         track(call, this::held);
         mayCancel(call);
     }
 
-    private void held(Permits permits) {
+    private void held(LockHandle permits) {
         recipeWorkloads.reached(CoveragePoint.RECIPE_PERMITS_HELD);
         List<Hold> mine = new ArrayList<>();
-        for (String path : permits.paths()) {
+        for (String path : pathsOf(permits)) {
             Znode node = recipeWorkloads.historyChecker.tree().find(path);
             long token = node == null ? -1 : node.czxid();
             Hold hold = new Hold(this, path, token, 1, permits::isHeld, () -> recipeWorkloads.exists(path, token));
@@ -83,5 +87,20 @@ final class SemaphoreWorkload extends RecipeProgram {
             mine.forEach(Hold::end);
             track(permits.releaseAsync());
         });
+    }
+
+    /** Returns the znodes of the permits. The text of a handle names all of them, its path only the newest. */
+    private List<String> pathsOf(LockHandle permits) {
+        List<String> paths = Pattern.compile(Pattern.quote(ZnodePath.parent(permits.path())) + "/\\S+")
+                .matcher(permits.toString())
+                .results()
+                .map(MatchResult::group)
+                .toList();
+        ViolationError.unless(
+                paths.size() == permits.fence(client().transaction()).size(),
+                "RECIPE",
+                "%s does not name each permit",
+                permits);
+        return paths;
     }
 }

@@ -3,7 +3,7 @@ package dev.baton.simulation.examples;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.event.ConnectionState;
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.simulation.hosted.TestHost;
 import java.time.Duration;

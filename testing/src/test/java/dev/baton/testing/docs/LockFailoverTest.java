@@ -3,7 +3,7 @@ package dev.baton.testing.docs;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.testing.BatonTest;
 import dev.baton.testing.TestEnsemble;

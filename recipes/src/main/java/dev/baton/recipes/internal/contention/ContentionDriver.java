@@ -12,6 +12,7 @@ import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.CreateMode;
 import dev.baton.data.WatchEventType;
 import dev.baton.data.WatcherType;
+import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.node.SerialExecutor;
@@ -19,7 +20,6 @@ import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.ContentionCommands;
 import dev.baton.recipes.internal.statemachine.ContentionMachine;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
-import dev.baton.recipes.internal.statemachine.NodeLossReason;
 import dev.baton.recipes.internal.statemachine.NotAdmittedReason;
 import dev.baton.recipes.internal.statemachine.OwnNode;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
@@ -64,7 +64,7 @@ public final class ContentionDriver {
         void gaveUp(NotAdmittedReason reason, @Nullable Throwable cause);
 
         /** The participant was admitted, but lost its node before the recipe received it. */
-        void lost(NodeLossReason reason);
+        void lost(LostReason reason);
     }
 
     private static final Logger LOG = SafeLogger.of(ContentionDriver.class);
@@ -449,11 +449,11 @@ public final class ContentionDriver {
         }
 
         @Override
-        public void lost(NodeLossReason reason) {
+        public void lost(LostReason reason) {
             if (answered) {
                 LOG.debug("lost reason={} {}", reason, hold);
                 held().lose(reason);
-            } else if (reason == NodeLossReason.CLIENT_CLOSED) {
+            } else if (reason == LostReason.CLIENT_CLOSED) {
                 reportGaveUp(NotAdmittedReason.CLOSED);
             } else {
                 answered = true;

@@ -1,8 +1,10 @@
 package dev.baton.recipes.internal.contention;
 
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -32,19 +34,26 @@ public final class HealthChecker {
     /**
      * Creates a checker, which {@link #start} starts.
      *
-     * @param interval the time between the end of a check and the next one
-     * @param timeout how long a check can take. Then it has failed, and the checker interrupts its thread. The next
-     *     check begins only after the late one has returned
+     * @param check has a function. After its timeout the checker interrupts the thread. The next check begins only
+     *     after the late one has returned
      * @param subject the object that depends on the check, for logs
      * @param results receives each result, on a thread that can run user code
      */
-    public HealthChecker(
-            BooleanSupplier healthy, Duration interval, Duration timeout, Object subject, Consumer<Boolean> results) {
-        this.healthy = healthy;
-        this.interval = interval;
-        this.timeout = timeout;
+    public HealthChecker(HealthCheck check, Object subject, Consumer<Boolean> results) {
+        this.healthy = Objects.requireNonNull(check.function());
+        this.interval = check.interval();
+        this.timeout = check.timeout();
         this.subject = subject;
         this.results = results;
+    }
+
+    /** Returns the check, or throws an exception if it has no function to run. */
+    public static HealthCheck requirePolling(HealthCheck check) {
+        if (check.function() == null) {
+            throw new IllegalArgumentException(
+                    "only a service instance can report its health itself; use HealthCheck.polling");
+        }
+        return check;
     }
 
     /** Starts the checks on another thread. */

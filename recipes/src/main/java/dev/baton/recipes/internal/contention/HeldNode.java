@@ -4,21 +4,15 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.ClientHooks;
+import dev.baton.recipes.LockState;
+import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.OrderedNotifier;
-import dev.baton.recipes.internal.statemachine.NodeLossReason;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** The node of an admitted participant, with its session and its state. Thread-safe. */
 public final class HeldNode {
-    /** {@code HELD <-> SUSPENDED}, and from both to {@code LOST} or {@code RELEASED}, which are final. */
-    public enum State {
-        HELD,
-        SUSPENDED,
-        LOST,
-        RELEASED
-    }
 
     private static final int MARGIN = 16;
     private static final long MARGIN_NANOS_MAX = 250_000_000;
@@ -29,12 +23,12 @@ public final class HeldNode {
     private final long fencingToken;
     private final long sessionId;
     private final Callbacks callbacks;
-    private final CompletableFuture<NodeLossReason> lost = new CompletableFuture<>();
+    private final CompletableFuture<LostReason> lost = new CompletableFuture<>();
     private final CompletableFuture<Void> revocation = new CompletableFuture<>();
-    private final OrderedNotifier<State> states = new OrderedNotifier<>(State.HELD);
+    private final OrderedNotifier<LockState> states = new OrderedNotifier<>(LockState.HELD);
 
     /** Changed only under the monitor. */
-    private volatile State state = State.HELD;
+    private volatile LockState state = LockState.HELD;
 
     HeldNode(
             ContentionDriver driver,
@@ -76,13 +70,13 @@ public final class HeldNode {
         return client;
     }
 
-    public State state() {
+    public LockState state() {
         return state;
     }
 
     /** Returns whether the client can prove now that it holds the node. Sends no request. */
     public boolean isProven() {
-        return state == State.HELD && client.state() == ConnectionState.CONNECTED && leaseNanos() > 0;
+        return state == LockState.HELD && client.state() == ConnectionState.CONNECTED && leaseNanos() > 0;
     }
 
     /** Returns the remaining session lease; 0 if the node is lost or released. */
@@ -94,7 +88,7 @@ public final class HeldNode {
      * Returns a future that completes with the reason when the node is lost. It never completes after a release. Code
      * that depends on it can run on the event loop.
      */
-    public CompletableFuture<NodeLossReason> lost() {
+    public CompletableFuture<LostReason> lost() {
         return lost.copy();
     }
 
@@ -107,7 +101,7 @@ public final class HeldNode {
      * Adds a listener, which receives the current state first and then each change, in order. It can run on the event
      * loop, so it must be fast and run no code of the user.
      */
-    public ListenerRegistration addListener(Consumer<State> listener) {
+    public ListenerRegistration addListener(Consumer<LockState> listener) {
         ListenerRegistration registration = states.subscribe(listener);
         states.deliver();
         return registration;
@@ -118,7 +112,7 @@ public final class HeldNode {
      * released before.
      */
     public boolean release() {
-        if (!end(State.RELEASED)) {
+        if (!end(LockState.RELEASED)) {
             return false;
         }
         // first, since the next participant waits for it
@@ -131,8 +125,8 @@ public final class HeldNode {
      * Gives up the node as lost. Listeners learn the reason before the client deletes the node. The result is false if
      * it was lost or released before.
      */
-    public boolean giveUp(NodeLossReason reason) {
-        if (!end(State.LOST)) {
+    public boolean giveUp(LostReason reason) {
+        if (!end(LockState.LOST)) {
             return false;
         }
         // first: a task under the lock must stop before the next participant is admitted
@@ -152,17 +146,17 @@ public final class HeldNode {
 
     /** Changes the state from held to suspended. */
     void suspend() {
-        replace(State.HELD, State.SUSPENDED);
+        replace(LockState.HELD, LockState.SUSPENDED);
     }
 
     /** Changes the state from suspended to held. */
     void resume() {
-        replace(State.SUSPENDED, State.HELD);
+        replace(LockState.SUSPENDED, LockState.HELD);
     }
 
     /** Changes the state to lost, unless the node was lost or released before. */
-    void lose(NodeLossReason reason) {
-        if (end(State.LOST)) {
+    void lose(LostReason reason) {
+        if (end(LockState.LOST)) {
             states.deliver();
             lost.complete(reason);
         }
@@ -189,7 +183,7 @@ public final class HeldNode {
      */
     long nanosUntilExpiring() {
         long forListeners = Math.min(client.sessionTimeout().toNanos() / MARGIN, MARGIN_NANOS_MAX);
-        return state == State.HELD ? leaseNanos() - forListeners : Long.MAX_VALUE;
+        return state == LockState.HELD ? leaseNanos() - forListeners : Long.MAX_VALUE;
     }
 
     /**
@@ -206,11 +200,11 @@ public final class HeldNode {
     }
 
     private boolean isOver() {
-        State now = state;
-        return now == State.LOST || now == State.RELEASED;
+        LockState now = state;
+        return now == LockState.LOST || now == LockState.RELEASED;
     }
 
-    private void replace(State from, State to) {
+    private void replace(LockState from, LockState to) {
         synchronized (this) {
             if (state != from) {
                 return;
@@ -222,7 +216,7 @@ public final class HeldNode {
     }
 
     /** Publishes a final state. The caller must call {@code states.deliver()}. */
-    private boolean end(State last) {
+    private boolean end(LockState last) {
         synchronized (this) {
             if (isOver()) {
                 return false;

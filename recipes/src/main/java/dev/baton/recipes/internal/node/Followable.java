@@ -19,6 +19,11 @@ public interface Followable<S> {
     /** Returns the callbacks of the recipe that the object belongs to. */
     Callbacks callbacks();
 
+    /** Returns the callbacks of an object, which can also be an implementation of the application. */
+    static Callbacks callbacksOf(Object subject) {
+        return subject instanceof Followable<?> own ? own.callbacks() : Callbacks.withoutClient();
+    }
+
     /**
      * Follows an object, which can also be an implementation of the application, for example for tests.
      *

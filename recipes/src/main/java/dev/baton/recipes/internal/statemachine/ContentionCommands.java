@@ -1,5 +1,6 @@
 package dev.baton.recipes.internal.statemachine;
 
+import dev.baton.recipes.LostReason;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +61,7 @@ public interface ContentionCommands {
     void resumed();
 
     /** Reports that the participant has lost its node: at most once, and only after {@link #admitted}. */
-    void lost(NodeLossReason reason);
+    void lost(LostReason reason);
 
     /** Reports, at most once, that another client asks the participant to release its node. */
     void revocationRequested();

@@ -1,5 +1,6 @@
 package dev.baton.recipes.internal.statemachine;
 
+import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.statemachine.AdmissionRule.Decision;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -237,7 +238,7 @@ public final class ContentionMachine implements SessionEvents {
                 // wait for the reply of the creation, which can belong to the next session
             }
             case RESOLVING_CREATE, VERIFYING_NODE, RANKING, WAITING -> restart();
-            case HOLDING, SUSPENDED -> lose(NodeLossReason.SESSION_LOST);
+            case HOLDING, SUSPENDED -> lose(LostReason.SESSION_LOST);
             case REMOVING -> finish();
         }
     }
@@ -245,7 +246,7 @@ public final class ContentionMachine implements SessionEvents {
     @Override
     public void clientClosed() {
         if (isAdmitted()) {
-            lose(NodeLossReason.CLIENT_CLOSED);
+            lose(LostReason.CLIENT_CLOSED);
         } else if (phase == Phase.REMOVING) {
             finish();
         } else if (phase != Phase.DONE) {
@@ -367,7 +368,7 @@ public final class ContentionMachine implements SessionEvents {
                 restart();
             }
         } else if (czxid != own.czxid() || owner != own.owner()) {
-            ownGone(NodeLossReason.NODE_REPLACED);
+            ownGone(LostReason.NODE_REPLACED);
         } else {
             revocationRequested |= revoked;
             if (phase == Phase.SUSPENDED) {
@@ -382,7 +383,7 @@ public final class ContentionMachine implements SessionEvents {
     public void nodeGone(int ticket) {
         if (ticket == ownTicket) {
             ownTicket = NONE;
-            ownGone(NodeLossReason.NODE_DELETED);
+            ownGone(LostReason.NODE_DELETED);
         } else if (ticket == predecessorTicket) {
             dropPredecessors();
             if (up && isAdmittedWithoutList()) {
@@ -439,7 +440,7 @@ public final class ContentionMachine implements SessionEvents {
             }
         } else if (ticket == ownTicket) {
             ownTicket = NONE;
-            readFailed(failure, () -> ownGone(NodeLossReason.NODE_DELETED));
+            readFailed(failure, () -> ownGone(LostReason.NODE_DELETED));
         } else if (ticket == predecessorTicket) {
             dropPredecessors();
             readFailed(failure, () -> enter(Phase.RANKING));
@@ -481,7 +482,7 @@ public final class ContentionMachine implements SessionEvents {
         } else if (failure != NodeFailure.REFUSED) {
             retryLater();
         } else if (isAdmitted()) {
-            commands.lost(NodeLossReason.UNVERIFIABLE);
+            commands.lost(LostReason.UNVERIFIABLE);
             enter(Phase.REMOVING);
         } else if (own.name() == null) {
             giveUpAndFinish(NotAdmittedReason.REFUSED);
@@ -630,7 +631,7 @@ public final class ContentionMachine implements SessionEvents {
         commands.suspended();
     }
 
-    private void ownGone(NodeLossReason reason) {
+    private void ownGone(LostReason reason) {
         if (isAdmitted()) {
             lose(reason);
         } else {
@@ -638,7 +639,7 @@ public final class ContentionMachine implements SessionEvents {
         }
     }
 
-    private void lose(NodeLossReason reason) {
+    private void lose(LostReason reason) {
         commands.lost(reason);
         finish();
     }

@@ -6,6 +6,7 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.mockStatic;
 
+import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,15 +33,16 @@ class HealthCheckerTest {
     private HealthChecker started(Predicate<HealthChecker> check, Duration timeout) {
         CompletableFuture<HealthChecker> self = new CompletableFuture<>();
         HealthChecker checker = new HealthChecker(
-                () -> {
-                    HealthChecker own = self.join();
-                    asked.incrementAndGet();
-                    boolean answer = check.test(own);
-                    asking.set(Thread.currentThread());
-                    return answer;
-                },
-                SOON,
-                timeout,
+                HealthCheck.polling(
+                                () -> {
+                                    HealthChecker own = self.join();
+                                    asked.incrementAndGet();
+                                    boolean answer = check.test(own);
+                                    asking.set(Thread.currentThread());
+                                    return answer;
+                                },
+                                SOON)
+                        .withTimeout(timeout),
                 "a lock",
                 healthy -> (healthy ? well : ill).incrementAndGet());
         checker.start();

@@ -5,8 +5,8 @@ import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
 
 import dev.baton.client.BatonClient;
+import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.statemachine.NodeLossReason;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +32,7 @@ class HeldNodeTest {
 
     @Test
     void aLossCallsListenersBeforeItRemovesTheNode() {
-        assertThat(held.giveUp(NodeLossReason.REVOKED)).isTrue();
+        assertThat(held.giveUp(LostReason.REVOKED)).isTrue();
         assertThat(order).containsExactly("HELD", "LOST", "node removed");
     }
 }

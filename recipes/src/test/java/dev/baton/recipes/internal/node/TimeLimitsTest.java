@@ -25,13 +25,13 @@ import dev.baton.recipes.discovery.ServiceType;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.lock.CohortLock;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
+import dev.baton.recipes.lock.DistributedSemaphore;
 import dev.baton.recipes.lock.LockTimeoutException;
 import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.node.NodeValue;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkQueue;
-import dev.baton.recipes.semaphore.DistributedSemaphore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -107,11 +107,11 @@ class TimeLimitsTest {
                 of(
                         "semaphore",
                         LockTimeoutException.class,
-                        c -> DistributedSemaphore.on(c, PATH, 1).acquireAsync(1, BRIEF)),
+                        c -> DistributedSemaphore.on(c, PATH, 1).acquireAsync(BRIEF)),
                 of(
                         "shared limit",
                         LockTimeoutException.class,
-                        c -> DistributedSemaphore.open(c, PATH, "/n", 1).acquireAsync(1, BRIEF)),
+                        c -> DistributedSemaphore.open(c, PATH, "/n", 1).acquireAsync(BRIEF)),
                 of(
                         "double barrier",
                         DeadlineExceededException.class,

@@ -2,6 +2,7 @@ package dev.baton.recipes.internal.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.statemachine.ContentionInput.Abandon;
 import dev.baton.recipes.internal.statemachine.ContentionInput.Created;
 import dev.baton.recipes.internal.statemachine.ContentionInput.Failed;
@@ -115,7 +116,7 @@ class ContentionMachineTest {
         tell(new Listed(5, List.of(BEFORE, OWN)));
         assertThat(tell(new NodeDeleted(3))).containsExactly(new Admitted(OWN, 33, SESSION));
         assertThat(tell(new OwnWatchDue())).containsExactly(new WatchNode(6, OWN, false));
-        assertThat(tell(new NodeMissing(6))).containsExactly(new HoldLost(NodeLossReason.NODE_DELETED), new Finished());
+        assertThat(tell(new NodeMissing(6))).containsExactly(new HoldLost(LostReason.NODE_DELETED), new Finished());
     }
 
     /** A server answers in order, so the list under way contains the changes before its reply. */
@@ -250,7 +251,7 @@ class ContentionMachineTest {
         tell(new SessionDown());
         tell(new SessionUp(SESSION));
         assertThat(tell(new NodeSeen(4, 34, SESSION)))
-                .containsExactly(new HoldLost(NodeLossReason.NODE_REPLACED), new Finished());
+                .containsExactly(new HoldLost(LostReason.NODE_REPLACED), new Finished());
     }
 
     /** The reply was under way when its session was lost and the next one began. */
@@ -278,7 +279,7 @@ class ContentionMachineTest {
         hold();
         tell(new SessionDown());
         assertThat(tell(new SessionLost(SESSION)))
-                .containsExactly(new HoldLost(NodeLossReason.SESSION_LOST), new Finished());
+                .containsExactly(new HoldLost(LostReason.SESSION_LOST), new Finished());
         assertThat(tell(new SessionUp(NEXT_SESSION))).isEmpty();
     }
 
@@ -286,7 +287,7 @@ class ContentionMachineTest {
     void aNewSessionWithoutNewsOfTheLossIsALossToo() {
         hold();
         assertThat(tell(new SessionUp(NEXT_SESSION)))
-                .containsExactly(new HoldLost(NodeLossReason.SESSION_LOST), new Finished());
+                .containsExactly(new HoldLost(LostReason.SESSION_LOST), new Finished());
     }
 
     @Test
@@ -327,7 +328,7 @@ class ContentionMachineTest {
     @Test
     void aHolderLosesADeletedNode() {
         hold();
-        assertThat(tell(new NodeDeleted(3))).containsExactly(new HoldLost(NodeLossReason.NODE_DELETED), new Finished());
+        assertThat(tell(new NodeDeleted(3))).containsExactly(new HoldLost(LostReason.NODE_DELETED), new Finished());
     }
 
     @Test
@@ -370,7 +371,7 @@ class ContentionMachineTest {
     void aHolderWithoutReadAccessLosesItsNode() {
         hold();
         assertThat(tell(new Failed(3, NodeFailure.REFUSED)))
-                .containsExactly(new HoldLost(NodeLossReason.UNVERIFIABLE), new RemoveNode(4, OWN));
+                .containsExactly(new HoldLost(LostReason.UNVERIFIABLE), new RemoveNode(4, OWN));
     }
 
     @Test
@@ -385,7 +386,7 @@ class ContentionMachineTest {
     void closingTheClientWhileHoldingIsALoss() {
         hold();
         assertThat(tell(new ContentionInput.ClientClosed()))
-                .containsExactly(new HoldLost(NodeLossReason.CLIENT_CLOSED), new Finished());
+                .containsExactly(new HoldLost(LostReason.CLIENT_CLOSED), new Finished());
     }
 
     @Test

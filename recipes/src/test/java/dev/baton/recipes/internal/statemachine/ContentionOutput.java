@@ -1,5 +1,6 @@
 package dev.baton.recipes.internal.statemachine;
 
+import dev.baton.recipes.LostReason;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,7 +28,7 @@ sealed interface ContentionOutput {
 
     record HoldResumed() implements ContentionOutput {}
 
-    record HoldLost(NodeLossReason reason) implements ContentionOutput {}
+    record HoldLost(LostReason reason) implements ContentionOutput {}
 
     record RevocationRequested() implements ContentionOutput {}
 
@@ -102,7 +103,7 @@ sealed interface ContentionOutput {
         }
 
         @Override
-        public void lost(NodeLossReason reason) {
+        public void lost(LostReason reason) {
             calls.add(new HoldLost(reason));
         }
 

@@ -1,6 +1,6 @@
 package dev.baton.samples.quickstart;
 
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.lock.LockHandle;
 
 /** A fault that hits one worker in one of its turns, while it holds the lock. */
 interface Fault {

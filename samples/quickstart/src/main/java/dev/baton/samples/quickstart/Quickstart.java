@@ -1,6 +1,6 @@
 package dev.baton.samples.quickstart;
 
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.testing.InProcessEnsemble;
 import java.io.PrintStream;
 import java.time.Duration;

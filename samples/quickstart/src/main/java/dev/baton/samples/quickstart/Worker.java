@@ -2,8 +2,8 @@ package dev.baton.samples.quickstart;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LostReason;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import java.time.Duration;
 import java.util.concurrent.Callable;

@@ -2,7 +2,7 @@ package dev.baton.samples.recipes;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
-import dev.baton.recipes.discovery.HealthCheck;
+import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.discovery.LoadBalancer;
 import dev.baton.recipes.discovery.LoadBalancingPolicy;
 import dev.baton.recipes.discovery.OutlierOptions;

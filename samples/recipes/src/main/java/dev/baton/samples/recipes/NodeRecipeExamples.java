@@ -88,8 +88,7 @@ final class NodeRecipeExamples {
         // tag::barrier[]
         DistributedBarrier maintenance = DistributedBarrier.on(client, "/barriers/maintenance");
         maintenance.set();
-        boolean open =
-                maintenance.await(Duration.ofMinutes(10)); // in other clients: until a client removes the barrier
+        boolean open = maintenance.await(Duration.ofMinutes(10)); // in other clients
         maintenance.remove();
         // end::barrier[]
     }

@@ -2,7 +2,7 @@ package dev.baton.samples.recipes;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.Transaction;
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.LeaderOptions;
@@ -11,7 +11,9 @@ import dev.baton.recipes.leader.LeaderView;
 import dev.baton.recipes.leader.Participant;
 import dev.baton.recipes.lock.CohortLock;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
+import dev.baton.recipes.lock.DistributedSemaphore;
 import dev.baton.recipes.lock.JavaLock;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockInspector;
 import dev.baton.recipes.lock.LockListener;
 import dev.baton.recipes.lock.LockOptions;
@@ -19,8 +21,6 @@ import dev.baton.recipes.lock.LockOwner;
 import dev.baton.recipes.lock.LockParticipant;
 import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.Mutex;
-import dev.baton.recipes.semaphore.DistributedSemaphore;
-import dev.baton.recipes.semaphore.Permits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -106,7 +106,7 @@ final class RecipeExamples {
     void health(String order) throws InterruptedException {
         // tag::health[]
         LockOptions whileHealthy = LockOptions.DEFAULT
-                .withHealthCheck(store::isReachable, Duration.ofSeconds(5))
+                .withHealthCheck(HealthCheck.polling(store::isReachable, Duration.ofSeconds(5)))
                 .withTrace(order); // or a supplier, if the id changes
         try (LockHandle lock = Mutex.on(client, "/locks/ledger", whileHealthy).lock(Duration.ofSeconds(10))) {
             store.write(lock.fencingToken(), "an entry");
@@ -179,7 +179,7 @@ final class RecipeExamples {
     void semaphore() throws InterruptedException {
         // tag::semaphore[]
         DistributedSemaphore reports = DistributedSemaphore.open(client, "/limits/reports", "/limits/reports-max", 3);
-        try (Permits permits = reports.acquire(1, Duration.ofSeconds(10))) {
+        try (LockHandle permits = reports.acquire(Duration.ofSeconds(10))) {
             store.read();
         }
         reports.setMaxPermits(5); // for all clients
@@ -216,7 +216,7 @@ final class RecipeExamples {
     void leaderOptions(LeaderTask task) throws InterruptedException {
         // tag::leaderOptions[]
         LeaderOptions options = LeaderOptions.of("pod-7")
-                .withHealthCheck(store::isReachable, Duration.ofSeconds(1))
+                .withHealthCheck(HealthCheck.polling(store::isReachable, Duration.ofSeconds(1)))
                 .withRevocationGrace(Duration.ofSeconds(30)); // for a task that ignores its interrupt
         LeaderLatch latch = LeaderLatch.on(client, "/leaders/billing", options).runWhileLeader(task);
         for (Participant participant : latch.participants()) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
@@ -14,6 +13,7 @@ import dev.baton.recipes.group.ProcessGroup;
 import dev.baton.recipes.leader.LeaderView;
 import dev.baton.recipes.leader.Leadership;
 import dev.baton.recipes.leader.Participant;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.recipes.queue.WorkQueue;

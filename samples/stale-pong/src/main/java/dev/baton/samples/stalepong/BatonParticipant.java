@@ -2,7 +2,7 @@ package dev.baton.samples.stalepong;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package dev.baton.spring.annotation;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.BatonException;
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.lock.ActiveLock;

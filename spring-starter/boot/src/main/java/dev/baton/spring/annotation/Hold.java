@@ -1,8 +1,8 @@
 package dev.baton.spring.annotation;
 
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LockState;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.spring.lock.ActiveLock;
 import io.micrometer.observation.Observation;
 import java.util.concurrent.CompletableFuture;

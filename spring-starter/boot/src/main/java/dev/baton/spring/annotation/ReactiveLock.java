@@ -1,7 +1,7 @@
 package dev.baton.spring.annotation;
 
 import dev.baton.client.error.BatonException;
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.spring.metrics.LockObservations;
 import io.micrometer.observation.Observation;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package dev.baton.spring.lock;
 
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.lock.LockHandle;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 

@@ -1,9 +1,9 @@
 package dev.baton.spring.lock;
 
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.lock.JavaLock;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.metrics.LockObservations;
 import java.util.ConcurrentModificationException;

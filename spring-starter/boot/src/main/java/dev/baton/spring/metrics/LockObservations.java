@@ -1,7 +1,7 @@
 package dev.baton.spring.metrics;
 
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LockState;
+import dev.baton.recipes.lock.LockHandle;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.function.Predicate;

@@ -4,7 +4,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.NodeData;
 import dev.baton.client.error.NoNodeException;
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.lock.LockPath;
 import java.nio.charset.StandardCharsets;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.TestServer;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.baton.spring.lock;
 
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import java.time.Duration;
 import java.util.concurrent.locks.Lock;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.LockHandle;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.TestServer;
 import dev.baton.spring.annotation.BatonAnnotationsAutoConfiguration;

@@ -10,8 +10,8 @@ import ch.qos.logback.core.AppenderBase;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.recipes.leader.LeaderLatch;
+import dev.baton.recipes.lock.DistributedSemaphore;
 import dev.baton.recipes.lock.Mutex;
-import dev.baton.recipes.semaphore.DistributedSemaphore;
 import dev.baton.spring.TestServer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +48,7 @@ class LossWarningsTest {
                     LeaderLatch latch = LeaderLatch.on(client, "/leaders/reports")) {
                 var lock = Mutex.on(client, "/locks/orders").lock(PATIENCE);
                 var permits =
-                        DistributedSemaphore.on(client, "/permits/mail", 2).acquire(1, PATIENCE);
+                        DistributedSemaphore.on(client, "/permits/mail", 2).acquire(PATIENCE);
                 latch.start().elected().join();
                 assertThat(server.expireSession(client.sessionId())).isTrue();
                 await("the warnings")

@@ -7,7 +7,6 @@ import dev.baton.client.CreateOptions;
 import dev.baton.client.DataCodec;
 import dev.baton.client.DeleteOptions;
 import dev.baton.client.cache.TreeCache;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.atomic.DistributedCounter;
 import dev.baton.recipes.barrier.DistributedBarrier;
 import dev.baton.recipes.barrier.DistributedDoubleBarrier;
@@ -19,14 +18,14 @@ import dev.baton.recipes.group.Membership;
 import dev.baton.recipes.group.ProcessGroup;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
+import dev.baton.recipes.lock.DistributedSemaphore;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.node.NodeValue;
 import dev.baton.recipes.node.PersistentNode;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkQueue;
-import dev.baton.recipes.semaphore.DistributedSemaphore;
-import dev.baton.recipes.semaphore.Permits;
 import java.time.Duration;
 import java.util.List;
 
@@ -80,7 +79,7 @@ final class WithBaton {
     void semaphore() throws InterruptedException {
         // tag::semaphore[]
         DistributedSemaphore semaphore = DistributedSemaphore.on(client, "/semaphores/printers", 3);
-        try (Permits permit = semaphore.acquire(1, Duration.ofSeconds(10))) {
+        try (LockHandle permit = semaphore.acquire(Duration.ofSeconds(10))) {
             shop.print();
         }
         // end::semaphore[]

@@ -2,18 +2,17 @@ package dev.baton.spring.interop.features;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.atomic.DistributedCounter;
 import dev.baton.recipes.atomic.DistributedRateLimiter;
 import dev.baton.recipes.atomic.DistributedRateLimiter.Rate;
 import dev.baton.recipes.atomic.IdAllocator;
 import dev.baton.recipes.barrier.DistributedCountDownLatch;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
+import dev.baton.recipes.lock.DistributedSemaphore;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.node.NodeValue;
-import dev.baton.recipes.semaphore.DistributedSemaphore;
-import dev.baton.recipes.semaphore.Permits;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.annotation.ClusterScheduled;
 import dev.baton.spring.annotation.CurrentLease;
@@ -78,7 +77,7 @@ class WithBaton {
     void semaphore() throws InterruptedException {
         // tag::semaphore[]
         DistributedSemaphore printers = DistributedSemaphore.on(client, "/semaphores/printers", 3);
-        try (Permits permit = printers.acquire(1, Duration.ofSeconds(10))) {
+        try (LockHandle permit = printers.acquire(Duration.ofSeconds(10))) {
             orders.printLabel();
         }
         // end::semaphore[]

@@ -1,4 +1,4 @@
-package dev.baton.recipes.semaphore;
+package dev.baton.recipes.lock;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;

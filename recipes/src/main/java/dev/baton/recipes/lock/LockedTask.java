@@ -1,4 +1,4 @@
-package dev.baton.recipes;
+package dev.baton.recipes.lock;
 
 /**
  * A task that runs while the client holds a lock, see {@link LockHandle#run}.

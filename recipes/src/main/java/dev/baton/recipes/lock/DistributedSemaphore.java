@@ -1,30 +1,24 @@
-package dev.baton.recipes.semaphore;
+package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.contention.ContentionSpec;
-import dev.baton.recipes.internal.contention.ParticipantInspector;
 import dev.baton.recipes.internal.contention.SessionMonitor;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
-import dev.baton.recipes.lock.LockOptions;
-import dev.baton.recipes.lock.LockOwner;
-import dev.baton.recipes.lock.LockParticipant;
-import dev.baton.recipes.lock.LockTimeoutException;
-import dev.baton.recipes.lock.Mutex;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A limited number of permits, which all clients that use the same path of an ensemble share. Keep the {@link Permits}
- * that you acquire: only they release the permits. Thread-safe.
+ * A limited number of permits, which all clients that use the same path of an ensemble share. Keep the
+ * {@link LockHandle} that you acquire: only it releases the permits. The loss of one of its permits is the loss of all.
+ * Thread-safe.
  *
  * <p>The semaphore is fair: acquisitions succeed in the order in which they reached the ensemble, whatever number of
  * permits they want. A waiting acquisition behaves like that of a {@link Mutex} when the connection breaks, the session
@@ -52,11 +46,6 @@ public final class DistributedSemaphore implements AutoCloseable {
     private final LockOptions options;
     private final Mutex queue;
 
-    /**
-     * The trace of the acquisition that this thread adds to the queue; another thread can have begun the acquisition.
-     */
-    private final ThreadLocal<@Nullable String> traceInQueue = new ThreadLocal<>();
-
     private final SessionMonitor monitor;
     private final ActiveAcquisitions activeAcquisitions = new ActiveAcquisitions();
     private final @Nullable LimitNode limitNode;
@@ -70,8 +59,7 @@ public final class DistributedSemaphore implements AutoCloseable {
         this.maxPermits = maxPermits;
         this.limitNode = node;
         this.options = options;
-        LockOptions inQueue = LockOptions.DEFAULT.withOwner(options.owner());
-        this.queue = Mutex.on(this.client, ZnodePath.child(path, "locks"), inQueue.withTrace(traceInQueue::get));
+        this.queue = Mutex.on(this.client, ZnodePath.child(path, "locks"));
         this.monitor = new SessionMonitor(client, leases);
     }
 
@@ -165,56 +153,113 @@ public final class DistributedSemaphore implements AutoCloseable {
         return callbacks.unwrappedResult(limitNode.set(newMax));
     }
 
-    /**
-     * Acquires permits, all together, and waits for them if necessary.
-     *
-     * @param count how many permits; at least 1. A number above the limit waits until the limit has grown
-     * @param timeout how long to wait at most, including the time without a connection; positive
-     * @return completes with the permits. Fails with {@link LockTimeoutException} if the time is up, or as the class
-     *     describes. Cancel it to stop waiting
-     */
+    /** Acquires one permit, see {@link #acquire(int, Duration)}. */
     @CheckReturnValue
-    public CompletableFuture<Permits> acquireAsync(int count, Duration timeout) {
-        return callbacks.result(new PermitAcquisition(this, checked(count), true, timeout).start(), Permits::release);
+    public LockHandle acquire(Duration timeout) throws InterruptedException {
+        return RecipeUtils.await(client, () -> acquireAsync(timeout), LockHandle::release);
+    }
+
+    /** Does the same as {@link #acquire(Duration)} and returns a future. Cancel it to stop waiting. */
+    @CheckReturnValue
+    public CompletableFuture<LockHandle> acquireAsync(Duration timeout) {
+        return acquireAsync(1, timeout);
     }
 
     /**
-     * Acquires permits if they are available and no other acquisition waits.
+     * Acquires permits, all together, and waits for them if necessary. Keep the handle: only it releases the permits.
      *
-     * @return completes with the permits, or with an empty result; fails as {@link #acquireAsync}
+     * <p>The fencing token is larger than those of all earlier acquisitions. But clients that hold permits at the same
+     * time have different tokens. So a resource can reject smaller tokens only if one handle has all permits.
+     *
+     * @param permits how many; at least 1. A number above the limit waits until the limit has grown
+     * @param timeout how long to wait at most, including the time without a connection; positive
+     * @throws LockTimeoutException if the time is up
+     * @throws InterruptedException if the thread is interrupted; then this call leaves no permits behind
      */
     @CheckReturnValue
-    public CompletableFuture<Optional<Permits>> tryAcquireAsync(int count) {
-        return callbacks.result(
-                new PermitAcquisition(this, checked(count), false, client.operationTimeout()).tryStart(),
-                permits -> permits.ifPresent(Permits::release));
+    public LockHandle acquire(int permits, Duration timeout) throws InterruptedException {
+        return RecipeUtils.await(client, () -> acquireAsync(permits, timeout), LockHandle::release);
+    }
+
+    /** Does the same as {@link #acquire(int, Duration)} and returns a future. Cancel it to stop waiting. */
+    @CheckReturnValue
+    public CompletableFuture<LockHandle> acquireAsync(int permits, Duration timeout) {
+        return callbacks.result(waitFor(permits, timeout), LockHandle::release);
+    }
+
+    /** Acquires one permit if it is available and no other acquisition waits. */
+    @CheckReturnValue
+    public Optional<LockHandle> tryAcquire() throws InterruptedException {
+        return RecipeUtils.await(client, () -> tryAcquireAsync(), taken -> taken.ifPresent(LockHandle::release));
+    }
+
+    /** Does the same as {@link #tryAcquire()} and returns a future. Cancel it to stop waiting. */
+    @CheckReturnValue
+    public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
+        return tryAcquireAsync(1, Duration.ZERO);
+    }
+
+    /** Acquires permits if they are available and no other acquisition waits. */
+    @CheckReturnValue
+    public Optional<LockHandle> tryAcquire(int permits) throws InterruptedException {
+        return RecipeUtils.await(client, () -> tryAcquireAsync(permits), taken -> taken.ifPresent(LockHandle::release));
+    }
+
+    /** Does the same as {@link #tryAcquire(int)} and returns a future. Cancel it to stop waiting. */
+    @CheckReturnValue
+    public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(int permits) {
+        return tryAcquireAsync(permits, Duration.ZERO);
+    }
+
+    /** Acquires one permit if that succeeds in time, see {@link #tryAcquire(int, Duration)}. */
+    @CheckReturnValue
+    public Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException {
+        return RecipeUtils.await(client, () -> tryAcquireAsync(timeout), taken -> taken.ifPresent(LockHandle::release));
+    }
+
+    /** Does the same as {@link #tryAcquire(Duration)} and returns a future. Cancel it to stop waiting. */
+    @CheckReturnValue
+    public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Duration timeout) {
+        return tryAcquireAsync(1, timeout);
+    }
+
+    /**
+     * Acquires permits if that succeeds in time. Otherwise as {@link #acquire(int, Duration)}.
+     *
+     * @param timeout how long to wait at most. With zero the call waits only for a server, and throws
+     *     {@link LockTimeoutException} after the timeout of the client
+     * @return the handle, or empty if the time is up
+     */
+    @CheckReturnValue
+    public Optional<LockHandle> tryAcquire(int permits, Duration timeout) throws InterruptedException {
+        return RecipeUtils.await(
+                client, () -> tryAcquireAsync(permits, timeout), taken -> taken.ifPresent(LockHandle::release));
+    }
+
+    /** Does the same as {@link #tryAcquire(int, Duration)} and returns a future. Cancel it to stop waiting. */
+    @CheckReturnValue
+    public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(int permits, Duration timeout) {
+        CompletableFuture<Optional<LockHandle>> outcome = timeout.isZero()
+                ? new PermitAcquisition(this, checked(permits), false, client.operationTimeout()).start()
+                : Acquisition.emptyAfterTimeout(waitFor(permits, timeout));
+        return callbacks.result(outcome, taken -> taken.ifPresent(LockHandle::release));
+    }
+
+    private CompletableFuture<LockHandle> waitFor(int permits, Duration timeout) {
+        return RecipeUtils.mapped(
+                new PermitAcquisition(this, checked(permits), true, timeout).start(),
+                Optional::orElseThrow,
+                LockHandle::release);
     }
 
     private int checked(int count) {
         if (count < 1) {
-            throw new IllegalArgumentException("count is " + count + "; it must be at least 1");
+            throw new IllegalArgumentException("permits is " + count + "; it must be at least 1");
         }
         if (limitNode != null && limitNode.isClosed()) {
             throw closed();
         }
         return count;
-    }
-
-    /**
-     * Acquires permits, as {@link #acquireAsync}. Keep the result: only it releases the permits.
-     *
-     * @throws LockTimeoutException if the time is up
-     * @throws InterruptedException if the thread is interrupted; then this call leaves no permits behind
-     */
-    @CheckReturnValue
-    public Permits acquire(int count, Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client, () -> acquireAsync(count, timeout), Permits::release);
-    }
-
-    /** Acquires permits if they are available and no other acquisition waits, as {@link #tryAcquireAsync}. */
-    @CheckReturnValue
-    public Optional<Permits> tryAcquire(int count) throws InterruptedException {
-        return RecipeUtils.await(client, () -> tryAcquireAsync(count), permits -> permits.ifPresent(Permits::release));
     }
 
     /**
@@ -243,12 +288,12 @@ public final class DistributedSemaphore implements AutoCloseable {
     /** Returns one entry for each permit, as {@link #participants()}. */
     @CheckReturnValue
     public CompletableFuture<List<LockParticipant>> participantsAsync() {
-        return callbacks.unwrappedResult(ParticipantInspector.listAsync(client, leases, LockParticipant::of));
+        return callbacks.result(LockParticipants.list(client, leases));
     }
 
     /**
      * Asks the client that has had a permit for the longest time to release it, see
-     * {@link Permits#revocationRequested()}.
+     * {@link LockHandle#revocationRequested()}.
      *
      * @return the holder that received the request, or empty if there is none
      */
@@ -259,11 +304,7 @@ public final class DistributedSemaphore implements AutoCloseable {
     /** Asks a holder to release its permit, as {@link #requestRevocation()}. */
     @CheckReturnValue
     public CompletableFuture<Optional<LockParticipant>> requestRevocationAsync() {
-        return callbacks.unwrappedResult(ParticipantInspector.askFirstAsync(
-                client,
-                leases,
-                LockParticipant::of,
-                holder -> ParticipantInspector.requestRevocationAsync(client, holder.path())));
+        return callbacks.unwrappedResult(LockParticipants.revokeFirst(client, leases));
     }
 
     /**
@@ -296,14 +337,9 @@ public final class DistributedSemaphore implements AutoCloseable {
         return client;
     }
 
-    /** Waits in the queue with the trace of an owner. */
-    <T> CompletableFuture<T> joinQueue(LockOwner owner, Function<Mutex, CompletableFuture<T>> how) {
-        traceInQueue.set(owner.trace());
-        try {
-            return RecipeUtils.futureOf(() -> how.apply(queue));
-        } finally {
-            traceInQueue.remove();
-        }
+    /** Returns the queue for an acquisition. Another thread can have begun it, so the owner has its trace. */
+    FencedLock queueFor(LockOwner owner) {
+        return queue.with(LockOptions.DEFAULT.withOwner(owner));
     }
 
     SessionMonitor monitor() {

@@ -1,16 +1,15 @@
-package dev.baton.recipes.discovery;
+package dev.baton.recipes;
 
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether an instance is {@link InstanceState#UP}, for
- * {@link ServiceDiscovery#register(ServiceInstance, HealthCheck)}. Each good result expires, so an instance whose check
- * hangs gets no calls.
+ * Decides whether a process can work. A process with a live session can still be unable to. While the check fails, it
+ * gives up its locks and leaderships, and its service instance gets no calls. Immutable.
  */
 public final class HealthCheck {
-    private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(10);
     private static final Duration MAX = Duration.ofDays(365);
 
     private final @Nullable BooleanSupplier health;
@@ -31,8 +30,8 @@ public final class HealthCheck {
     }
 
     /**
-     * Calls a function again and again. The instance is up after the function has returned true. It is not up after the
-     * function has returned false, has thrown, or has taken longer than the timeout.
+     * Calls a function again and again. The check fails if the function returns false, throws, or takes longer than
+     * the timeout.
      *
      * @param healthy runs on its own thread and can block
      * @param interval the time between the end of a call and the start of the next one
@@ -42,29 +41,31 @@ public final class HealthCheck {
     }
 
     /**
-     * Expects that the application calls {@link ServiceRegistration#passing()} at least once in each period of this
-     * length.
+     * Expects that the application calls {@code passing()} of its service registration at least once in each period of
+     * this length. Locks and elections do not accept this kind of check.
      */
     public static HealthCheck ttl(Duration ttl) {
         return new HealthCheck(null, Duration.ZERO, ttl);
     }
 
-    /** Sets how long one call of the function can take. Default 5 s. */
+    /** Sets how long one call of the function can take. Default 10 s. Then the client interrupts its thread. Choose a
+     * time that is longer than the pauses of a healthy process. */
     public HealthCheck withTimeout(Duration newTimeout) {
         return new HealthCheck(health, interval, newTimeout);
     }
 
     /** Returns the function; null if the application reports its health. */
-    @Nullable
-    BooleanSupplier health() {
+    public @Nullable BooleanSupplier function() {
         return health;
     }
 
-    Duration interval() {
+    /** Returns the time between the end of a call of the function and the start of the next one. */
+    public Duration interval() {
         return interval;
     }
 
-    Duration timeout() {
+    /** Returns how long a call of the function can take, or how long a report of the application counts. */
+    public Duration timeout() {
         return timeout;
     }
 }

@@ -1,15 +1,18 @@
-package dev.baton.recipes;
+package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.event.ListenerRegistration;
-import dev.baton.recipes.lock.LockOptions;
-import dev.baton.recipes.lock.Mutex;
+import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.FencedLease;
+import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.LockState;
+import dev.baton.recipes.LostReason;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A lock that this client has acquired, see {@link FencedLease}. It belongs to this object, not to a thread: any thread
- * can use and release it. Thread-safe.
+ * A lock, or permits of a semaphore, that this client has acquired, see {@link FencedLease}. It belongs to this object,
+ * not to a thread: any thread can use and release it. Thread-safe.
  *
  * <ul>
  *   <li><b>Suspension.</b> When the connection breaks, or the session lease is about to end, the state becomes
@@ -29,7 +32,7 @@ import java.util.function.Consumer;
  * acquires the lock, the client does not watch its znode. It then notices the deletion at the end of that time.
  */
 public interface LockHandle extends FencedLease, AutoCloseable {
-    /** Returns the path of the znode that represents this client in the lock. */
+    /** Returns the path of the znode that represents this client in the lock. Of several znodes it is the newest. */
     String path();
 
     /** Returns the id of the session that owns the znode. The lock ends with it. */
@@ -45,6 +48,14 @@ public interface LockHandle extends FencedLease, AutoCloseable {
      */
     @CheckReturnValue
     CompletableFuture<LostReason> lost();
+
+    /** Runs an action on the client's callback thread when the lock is lost, see {@link #lost()}. The client logs its exception. */
+    default void onLost(Consumer<LostReason> action) {
+        lost().thenAccept(action).exceptionally(error -> {
+            SafeLogger.of(LockHandle.class).warn("the action for a lost lock threw an exception lock={}", this, error);
+            return null;
+        });
+    }
 
     /**
      * Returns a future that completes when another client asks for the lock, see {@link Mutex#requestRevocation()}.

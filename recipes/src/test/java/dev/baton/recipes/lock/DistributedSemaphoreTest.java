@@ -1,9 +1,8 @@
-package dev.baton.recipes.semaphore;
+package dev.baton.recipes.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.recipes.internal.node.SilentServer;
-import dev.baton.recipes.lock.LockOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,7 +13,7 @@ class DistributedSemaphoreTest {
     @Test
     void anExceptionOfTheQueueFailsTheAcquisition() throws IOException {
         try (SilentServer silent = new SilentServer()) {
-            assertThat(DistributedSemaphore.on(silent.client(), "/permits", 1).acquireAsync(1, Duration.ZERO))
+            assertThat(DistributedSemaphore.on(silent.client(), "/permits", 1).acquireAsync(Duration.ZERO))
                     .failsWithin(Duration.ZERO)
                     .withThrowableThat()
                     .withCauseInstanceOf(IllegalArgumentException.class);
@@ -28,7 +27,7 @@ class DistributedSemaphoreTest {
         LockOptions options = LockOptions.DEFAULT.withTrace(() -> "order " + asked.incrementAndGet());
         try (SilentServer silent = new SilentServer()) {
             assertThat(DistributedSemaphore.on(silent.client(), "/permits", 1, options)
-                            .acquireAsync(1, Duration.ofHours(1)))
+                            .acquireAsync(Duration.ofHours(1)))
                     .isNotDone();
             assertThat(asked).hasValue(1);
         }

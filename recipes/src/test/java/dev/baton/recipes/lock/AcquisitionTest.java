@@ -5,15 +5,14 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 
 import dev.baton.client.error.ErrorContext;
-import dev.baton.recipes.LockHandle;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class TimedAttemptTest {
+class AcquisitionTest {
     private final CompletableFuture<LockHandle> acquisition = new CompletableFuture<>();
-    private final CompletableFuture<Optional<LockHandle>> result = TimedAttempt.of(acquisition);
+    private final CompletableFuture<Optional<LockHandle>> result = Acquisition.emptyAfterTimeout(acquisition);
     private final LockHandle handle = mock(LockHandle.class);
 
     @Test

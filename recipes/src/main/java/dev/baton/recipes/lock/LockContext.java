@@ -1,14 +1,16 @@
-package dev.baton.recipes;
+package dev.baton.recipes.lock;
 
 import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.FencedLease;
+import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.LockState;
 import dev.baton.recipes.internal.contention.LeaseWatchdog;
 import dev.baton.recipes.internal.node.Followable;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.lock.FencedLock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,22 +1,18 @@
-package dev.baton.recipes.semaphore;
+package dev.baton.recipes.lock;
 
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.ErrorContext;
-import dev.baton.recipes.LockHandle;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.ContentionDriver;
 import dev.baton.recipes.internal.contention.HeldNode;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.NodeLossReason;
 import dev.baton.recipes.internal.statemachine.NotAdmittedReason;
-import dev.baton.recipes.lock.LockOwner;
-import dev.baton.recipes.lock.LockTimeoutException;
-import dev.baton.recipes.lock.Mutex;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -37,7 +33,7 @@ final class PermitAcquisition {
     private final LockOwner owner;
 
     /** The result is empty if an acquisition that does not wait finds no free permits. */
-    private final CompletableFuture<Optional<Permits>> outcome = new CompletableFuture<>();
+    private final CompletableFuture<Optional<LockHandle>> outcome = new CompletableFuture<>();
 
     // guarded by this
     private @Nullable CompletableFuture<?> queueing;
@@ -53,49 +49,18 @@ final class PermitAcquisition {
         this.owner = semaphore.options().ownerForCurrentThread();
     }
 
-    CompletableFuture<Permits> start() {
-        CompletableFuture<Permits> result = new CompletableFuture<>();
-        begin();
+    /** Waits for the limit before it enters the queue. A cancellation of the result ends the acquisition. */
+    CompletableFuture<Optional<LockHandle>> start() {
         outcome.whenComplete((permits, error) -> {
-            if (error != null) {
-                result.completeExceptionally(error);
-            } else if (!result.complete(permits.orElseThrow())) {
-                permits.orElseThrow().release();
-            }
-        });
-        abortWith(result);
-        return result;
-    }
-
-    CompletableFuture<Optional<Permits>> tryStart() {
-        CompletableFuture<Optional<Permits>> result = new CompletableFuture<>();
-        begin();
-        outcome.whenComplete((permits, error) -> {
-            if (error != null) {
-                result.completeExceptionally(error);
-            } else if (!result.complete(permits)) {
-                permits.ifPresent(Permits::release);
-            }
-        });
-        abortWith(result);
-        return result;
-    }
-
-    private void abortWith(CompletableFuture<?> result) {
-        result.whenComplete((permits, error) -> {
+            semaphore.activeAcquisitions().end(this);
             if (error != null) {
                 fail(error);
             }
         });
-    }
-
-    /** Waits for the limit before it enters the queue. */
-    private void begin() {
-        outcome.whenComplete((permits, error) -> semaphore.activeAcquisitions().end(this));
         semaphore.begin(this);
         if (semaphore.limitKnown().isDone()) {
             joinQueue(timeout);
-            return;
+            return outcome;
         }
         CompletableFuture<Void> known = semaphore.limitKnown().copy();
         if (expect(known)) {
@@ -103,6 +68,7 @@ final class PermitAcquisition {
                     known, timeout, () -> fail(timedOut("the limit is not known yet: " + semaphore.limitPath())));
             known.thenRun(() -> joinQueue(left()));
         }
+        return outcome;
     }
 
     private Duration left() {
@@ -111,11 +77,12 @@ final class PermitAcquisition {
 
     /** Enters the queue at its end, for the first time or again. */
     private void joinQueue(Duration time) {
+        FencedLock mutex = semaphore.queueFor(owner);
         if (waits) {
-            CompletableFuture<LockHandle> queue = semaphore.joinQueue(owner, mutex -> mutex.lockAsync(time));
+            CompletableFuture<LockHandle> queue = RecipeUtils.futureOf(() -> mutex.lockAsync(time));
             await(queue, queue.thenApply(Optional::of));
         } else {
-            CompletableFuture<Optional<LockHandle>> queue = semaphore.joinQueue(owner, Mutex::tryLockAsync);
+            CompletableFuture<Optional<LockHandle>> queue = RecipeUtils.futureOf(mutex::tryLockAsync);
             await(queue, queue);
         }
     }
@@ -225,13 +192,15 @@ final class PermitAcquisition {
                 }
                 helds.add(held);
                 if (helds.size() == count) {
-                    all = List.copyOf(helds);
+                    all = helds.stream()
+                            .sorted(Comparator.comparingLong(HeldNode::fencingToken))
+                            .toList();
                 }
             }
             if (all == null) {
                 held.lost().thenAccept(this::lost);
             } else {
-                end(Optional.of(new Permits(all, semaphore)), null);
+                end(Optional.of(NodeHandle.of(all, semaphore.options())), null);
             }
             return true;
         }
@@ -249,8 +218,8 @@ final class PermitAcquisition {
         }
 
         @Override
-        public void lost(NodeLossReason reason) {
-            PermitAcquisition.this.lost(this, Permits.reasonOf(reason));
+        public void lost(LostReason reason) {
+            PermitAcquisition.this.lost(this, reason);
         }
 
         void returnPermits() {
@@ -274,7 +243,7 @@ final class PermitAcquisition {
     /**
      * Ends the acquisition, leaves the queue, and returns the permits unless the caller receives them.
      */
-    private void end(Optional<Permits> permits, @Nullable Throwable error) {
+    private void end(Optional<LockHandle> permits, @Nullable Throwable error) {
         CompletableFuture<?> queue;
         Turn last;
         synchronized (this) {
@@ -293,10 +262,10 @@ final class PermitAcquisition {
         } else if (last != null) {
             last.returnPermits();
         }
-        if (error == null) {
-            outcome.complete(permits);
-        } else {
+        if (error != null) {
             outcome.completeExceptionally(error);
+        } else if (!outcome.complete(permits)) {
+            permits.ifPresent(LockHandle::release);
         }
     }
 

@@ -1,4 +1,4 @@
-package dev.baton.recipes.semaphore;
+package dev.baton.recipes.lock;
 
 import dev.baton.recipes.internal.contention.ContentionDriver;
 import java.util.ArrayList;
