@@ -34,7 +34,7 @@ class NamesTest {
     private static final Pattern NAMED_PACKAGE =
             Pattern.compile("`(?:dev\\.baton\\.)?((?:wire|data|client|recipes|server|simulation)(?:\\.[a-z]+)+)`");
     private static final Pattern DECLARED_TYPE =
-            Pattern.compile("^ *(?:\\w+ )*(?:class|interface|record|enum) ([A-Z]\\w*)", Pattern.MULTILINE);
+            Pattern.compile("^ *(?:[\\w-]+ )*(?:class|interface|record|enum) ([A-Z]\\w*)", Pattern.MULTILINE);
     private static final Pattern STEP = Pattern.compile("^\\d+\\. ", Pattern.MULTILINE);
     private static final Pattern METHOD = Pattern.compile("\\{@code ([A-Z]\\w+)\\.([a-z]\\w+)}");
     private static final Pattern TEST = Pattern.compile("\\{@code (\\w+(?:Test|IT))}");
