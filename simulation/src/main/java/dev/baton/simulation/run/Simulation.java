@@ -112,7 +112,7 @@ public final class Simulation implements SimCluster {
         historyChecker = new HistoryChecker(
                 context,
                 QuorumVerifier.of(options.ensembleConfig()),
-                sid -> member(sid).disk());
+                sid -> member(sid).stored());
         if (options.hasLocalSessions()) {
             historyChecker.allowLocalSessions();
         }
@@ -404,7 +404,7 @@ public final class Simulation implements SimCluster {
 
     private static boolean isAtRest(SimServer server) {
         ServerView.ServerStats stats = server.view().serverStats();
-        return !server.disk().hasOpenSnapshot()
+        return !server.hasOpenSnapshot()
                 && stats.connectionCount() == 0
                 && stats.sessionCount() == 0
                 && stats.watchCount() == 0
