@@ -65,8 +65,8 @@ abstract sealed class BlockingOperations extends LibraryOperations permits Baton
     }
 
     /**
-     * Does the same as {@link #exists(String)}, and sets a watcher that receives the next change, once. Unlike the other
-     * reads, this one also sets the watch if the znode does not exist.
+     * Does the same as {@link #exists(String)}, and sets a watcher that receives the next change, once. Unlike the
+     * other reads, this one also sets the watch if the znode does not exist.
      */
     public Optional<Stat> exists(String path, @Nullable Watcher watcher) throws InterruptedException {
         return await(client().existsAsync(path, watcher));

@@ -17,7 +17,10 @@ public final class ClientOptions {
     private static final Duration MILLI = Duration.ofMillis(1);
     private static final Duration DAY = Duration.ofDays(1);
 
-    /** The default options. Their server is {@code localhost:2181}, see {@link BatonClient#connect(String, ClientOptions)}. */
+    /**
+     * The default options. Their server is {@code localhost:2181}, see
+     * {@link BatonClient#connect(String, ClientOptions)}.
+     */
     public static final ClientOptions DEFAULT = of("localhost:2181");
 
     private final Values values;

@@ -5,8 +5,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a process can work. A process with a live session can still be unable to. While the check fails, it
- * gives up its locks and leaderships, and its service instance gets no calls. Immutable.
+ * Decides whether a process can work. A live session does not prove that. While the check fails, the process gives up
+ * its locks and leaderships, and its service instance gets no calls. Immutable.
  */
 public final class HealthCheck {
     private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(10);
@@ -48,8 +48,10 @@ public final class HealthCheck {
         return new HealthCheck(null, Duration.ZERO, ttl);
     }
 
-    /** Sets how long one call of the function can take. Default 10 s. Then the client interrupts its thread. Choose a
-     * time that is longer than the pauses of a healthy process. */
+    /**
+     * Sets how long one call of the function can take. Default 10 s. Then the client interrupts its thread. Choose a
+     * time that is longer than the pauses of a healthy process.
+     */
     public HealthCheck withTimeout(Duration newTimeout) {
         return new HealthCheck(health, interval, newTimeout);
     }

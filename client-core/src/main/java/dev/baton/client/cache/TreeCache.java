@@ -105,7 +105,8 @@ public final class TreeCache implements AutoCloseable {
 
     /**
      * Adds a listener that receives the current state first: a change of type {@code PRESENT} for each znode, and then
-     * {@link TreeCacheListener#onResynced}. Then it receives each change, in order. This begins when the cache is complete.
+     * {@link TreeCacheListener#onResynced}. Then it receives each change, in order. This begins when the cache is
+     * complete.
      */
     public ListenerRegistration addListener(TreeCacheListener listener) {
         return driver.addListener(new TreeMirrorDriver.Listener() {

@@ -57,7 +57,7 @@ public record ErrorAdvice(String id, String likelyCause, String remedy) {
         } else if (kind == DeadlineExceededException.class) {
             return row(
                     1008,
-                    "the client has no connection, the server is slower than the timeout, or a wait for other clients has ended",
+                    "the client has no connection, the server is too slow, or a wait for other clients has timed out",
                     "see client.diagnostics(); if the request was sent, its outcome is unknown");
         } else if (kind == ProtocolViolationException.class) {
             return row(

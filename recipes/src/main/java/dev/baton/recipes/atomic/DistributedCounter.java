@@ -25,8 +25,8 @@ import java.util.function.LongUnaryOperator;
  * or has no data.
  *
  * <ul>
- *   <li><b>Guarantee:</b> a change that the client reports was made exactly once. The results of {@code addAndGet} are unique
- *       among all clients that only add positive numbers.
+ *   <li><b>Guarantee:</b> a change that the client reports was made exactly once. The results of {@code addAndGet} are
+ *       unique among all clients that only add positive numbers.
  *   <li><b>The connection breaks</b> before the reply: the client finds out whether the ensemble made the change, and
  *       otherwise repeats it. If another client has changed the number since, the call fails with
  *       {@link dev.baton.client.error.OutcomeUnknownException}.

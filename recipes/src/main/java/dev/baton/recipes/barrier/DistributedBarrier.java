@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <ul>
- *   <li><b>Guarantee:</b> {@code await} returns true only after the ensemble has confirmed that the barrier's znode does not
- *       exist.
+ *   <li><b>Guarantee:</b> {@code await} returns true only after the ensemble has confirmed that the barrier's znode
+ *       does not exist.
  *   <li><b>The connection breaks, or the session is lost:</b> {@code await} continues after the reconnection. The znode
  *       is persistent.
  *   <li><b>The reply is lost:</b> the client repeats {@code set} until it is certain. It repeats {@code remove} while

@@ -23,8 +23,9 @@ import java.util.concurrent.CompletableFuture;
  * }</pre>
  *
  * <ul>
- *   <li><b>Guarantee:</b> {@code await} returns true only after the ensemble has confirmed a count of zero. A latch with
- *       neither a stored nor an initial count is closed, and clients cannot count it down: {@link CountNotSetException}.
+ *   <li><b>Guarantee:</b> {@code await} returns true only after the ensemble has confirmed a count of zero. A latch
+ *       with neither a stored nor an initial count is closed, and clients cannot count it down:
+ *       {@link CountNotSetException}.
  *   <li><b>The connection breaks, or the session is lost:</b> {@code await} continues after the reconnection. The count
  *       is persistent.
  *   <li><b>The reply is lost:</b> as for a {@link dev.baton.recipes.atomic.DistributedCounter}. A call never counts
@@ -32,8 +33,8 @@ import java.util.concurrent.CompletableFuture;
  *   <li><b>The client is closed:</b> calls fail with {@link dev.baton.client.error.ClientClosedException}.
  * </ul>
  *
- * <p>The data of the znode are the count in eight bytes, big-endian, as in a {@code DistributedCounter}. Each change ends after the
- * {@linkplain BatonClient#withTimeout timeout of the client}.
+ * <p>The data of the znode are the count in eight bytes, big-endian, as in a {@code DistributedCounter}. Each change
+ * ends after the {@linkplain BatonClient#withTimeout timeout of the client}.
  */
 public final class DistributedCountDownLatch {
     private final BatchedNodeUpdater updater;
@@ -54,7 +55,8 @@ public final class DistributedCountDownLatch {
     /**
      * Returns the latch at a path, with an initial count. Sends no request.
      *
-     * @param count the count until a client counts down or calls {@link #setCount}. All clients must use the same number
+     * @param count the count until a client counts down or calls {@link #setCount}. All clients must use the same
+     *     number
      */
     public static DistributedCountDownLatch on(BatonClient client, String path, long count) {
         return new DistributedCountDownLatch(client, path, OptionalLong.of(checked(count)));

@@ -332,7 +332,9 @@ public final class DoubleBarrierEntry implements AutoCloseable {
                 cleanUpLimit(), () -> client.getChildrenAsync(path).thenCompose(this::cleanUp)));
     }
 
-    /** Returns the time after which the client no longer removes {@code ready}, which ends with its creator's session. */
+    /**
+     * Returns the time after which the client no longer removes {@code ready}, which ends with its creator's session.
+     */
     private Duration cleanUpLimit() {
         return client.sessionTimeout().multipliedBy(2);
     }

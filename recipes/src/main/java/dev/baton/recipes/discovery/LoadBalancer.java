@@ -221,7 +221,9 @@ public final class LoadBalancer implements AutoCloseable {
         return ejected(source.get(), clock.getAsLong()).stream().sorted().toList();
     }
 
-    /** Closes the view of a balancer from {@link ServiceDiscovery#loadBalancer}. A view that you have passed stays open. */
+    /**
+     * Closes the view of a balancer from {@link ServiceDiscovery#loadBalancer}. A view that you have passed stays open.
+     */
     @Override
     public void close() {
         closeView.run();

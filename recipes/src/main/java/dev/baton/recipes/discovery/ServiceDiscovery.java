@@ -101,7 +101,10 @@ public final class ServiceDiscovery {
         return new ServiceView(client, service, path(service), options);
     }
 
-    /** Returns a balancer with {@link LoadBalancingPolicy#roundRobin()}, see {@link #loadBalancer(String, LoadBalancingPolicy)}. */
+    /**
+     * Returns a balancer with {@link LoadBalancingPolicy#roundRobin()}, see
+     * {@link #loadBalancer(String, LoadBalancingPolicy)}.
+     */
     @CheckReturnValue
     public LoadBalancer loadBalancer(String service) throws InterruptedException {
         return loadBalancer(service, LoadBalancingPolicy.roundRobin());

@@ -49,7 +49,10 @@ public interface LockHandle extends FencedLease, AutoCloseable {
     @CheckReturnValue
     CompletableFuture<LostReason> lost();
 
-    /** Runs an action on the client's callback thread when the lock is lost, see {@link #lost()}. The client logs its exception. */
+    /**
+     * Runs an action on the client's callback thread when the lock is lost, see {@link #lost()}. The client logs its
+     * exception.
+     */
     default void onLost(Consumer<LostReason> action) {
         lost().thenAccept(action).exceptionally(error -> {
             SafeLogger.of(LockHandle.class).warn("the action for a lost lock threw an exception lock={}", this, error);

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The handle of a {@link MultiLock} or of several permits: the handles of the parts, in the order of their acquisition. */
+/**
+ * The handle of a {@link MultiLock} or of several permits: the handles of the parts, in the order of their acquisition.
+ */
 final class MultiHandle implements LockHandle, Followable<LockState> {
     private final List<LockHandle> parts;
     private final CompletableFuture<LostReason> lost = new CompletableFuture<>();

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
  * {@link LockHandle} that you acquire, see {@link FencedLock}.
  *
  * <p>The lock is fair: participants hold it in the order in which they reached the ensemble. It is not reentrant, see
- * {@link #asJavaLock()}. A mutex is thread-safe and has nothing to close. One object can have any number of acquisitions
- * at a time.
+ * {@link #asJavaLock()}. A mutex is thread-safe and has nothing to close. One object can have any number of
+ * acquisitions at a time.
  *
  * <p>While an acquisition waits, the following can happen:
  *

@@ -34,7 +34,9 @@ final class NodeHandle implements LockHandle, Followable<LockState> {
         held.lost().thenAccept(this::logLoss);
     }
 
-    /** Returns the handle for the znodes of one acquisition, and starts the limits and the health check of the options. */
+    /**
+     * Returns the handle for the znodes of one acquisition, and starts the limits and the health check of the options.
+     */
     static LockHandle of(List<HeldNode> nodes, LockOptions options) {
         List<LockHandle> parts = new ArrayList<>(nodes.size());
         for (HeldNode node : nodes) {

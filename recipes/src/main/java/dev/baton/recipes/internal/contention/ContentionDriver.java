@@ -276,7 +276,9 @@ public final class ContentionDriver {
             });
         }
 
-        /** Tells the local participants behind the own node to check it themselves, unless this client has deleted it. */
+        /**
+         * Tells the local participants behind the own node to check it themselves, unless this client has deleted it.
+         */
         private void leaveOwnNode() {
             if (ownName != null) {
                 monitor.participants().abandoned(ownName);
@@ -413,7 +415,10 @@ public final class ContentionDriver {
             return Objects.requireNonNull(hold, "the participant is not admitted");
         }
 
-        /** Passes the admission to the listener if the session lease is sufficient; otherwise the client extends it first. */
+        /**
+         * Passes the admission to the listener if the session lease is sufficient; otherwise the client extends it
+         * first.
+         */
         private void handOver() {
             HeldNode held = held();
             if (!held.isFresh()) {
@@ -466,7 +471,9 @@ public final class ContentionDriver {
             reportGaveUp(reason);
         }
 
-        /** Ends all watches. This needs no request if all events have arrived, as after an admission and its release. */
+        /**
+         * Ends all watches. This needs no request if all events have arrived, as after an admission and its release.
+         */
         @Override
         public void finished() {
             monitor.end(ContentionDriver.this);

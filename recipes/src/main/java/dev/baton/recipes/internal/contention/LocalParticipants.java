@@ -60,8 +60,10 @@ final class LocalParticipants {
         this.loop = loop;
     }
 
-    /** Returns the local participants of a client below a node. All recipe objects for the znode share them, also
-     * those of other views of the client. */
+    /**
+     * Returns the local participants of a client below a node. All recipe objects for the znode share them, also those
+     * of other views of the client.
+     */
     static LocalParticipants below(BatonClient client, String parent) {
         ClientHooks.NodeKey key = ClientHooks.nodeKey(client, parent);
         return ALL.get(

@@ -80,7 +80,9 @@ public final class NodeWatch<T> extends SessionTask {
         this.condition = condition;
     }
 
-    /** Calls a listener with the current state of a znode, and then after each change, until the registration is closed. */
+    /**
+     * Calls a listener with the current state of a znode, and then after each change, until the registration is closed.
+     */
     public static ListenerRegistration start(BatonClient client, String path, Consumer<NodeSnapshot> listener) {
         return start(client, path, listener, () -> {});
     }

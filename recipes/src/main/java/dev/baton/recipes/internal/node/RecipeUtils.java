@@ -122,7 +122,9 @@ public final class RecipeUtils {
                 : SessionEvents::sessionDown;
     }
 
-    /** Sends a read, directly behind a sync if that is needed. The reply of the read counts only if the sync succeeds. */
+    /**
+     * Sends a read, directly behind a sync if that is needed. The reply of the read counts only if the sync succeeds.
+     */
     public static <T> CompletableFuture<T> afterSync(
             boolean needed, BatonClient client, String path, Supplier<CompletableFuture<T>> read) {
         if (!needed) {
@@ -195,7 +197,8 @@ public final class RecipeUtils {
     }
 
     /**
-     * Returns the result of a function for the result of a call. Unlike {@code thenApply}, a cancellation ends the call.
+     * Returns the result of a function for the result of a call. Unlike {@code thenApply}, a cancellation ends the
+     * call.
      *
      * @param undo receives a result of the call that arrives too late, for example a lock
      */

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Work on one znode that continues across connections and sessions. The task handles one event at a time. After each
- * event it calls {@link #proceed}, unless the client is not connected or the task pauses. A new connection ends a pause.
+ * event it calls {@link #proceed}, unless the client is not connected or the task pauses. A new connection ends a
+ * pause.
  */
 abstract class SessionTask implements SessionEvents {
     final BatonClient client;

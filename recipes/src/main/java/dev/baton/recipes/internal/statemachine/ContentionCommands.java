@@ -72,6 +72,9 @@ public interface ContentionCommands {
      */
     void gaveUp(NotAdmittedReason reason);
 
-    /** Reports that the node is deleted or ends with its session, or that the server rejects its deletion. No call follows. */
+    /**
+     * Reports that the node is deleted or ends with its session, or that the server rejects its deletion. No call
+     * follows.
+     */
     void finished();
 }

@@ -428,7 +428,10 @@ public final class ContentionMachine implements SessionEvents {
         }
     }
 
-    /** Reports that a request has failed. A conflict means that the node is missing; for a creation or a list, its parent. */
+    /**
+     * Reports that a request has failed. A conflict means that the node is missing; for a creation or a list, its
+     * parent.
+     */
     public void failed(int ticket, NodeFailure failure) {
         if (ticket == createTicket) {
             createTicket = NONE;
