@@ -74,7 +74,7 @@ class TenTasksTest {
     @Test
     void waitsAtABarrier(BatonClient client) throws Exception {
         new TenTasks(client, ledger).barrier();
-        assertThat(seen).containsExactly("migrates the schema");
+        assertThat(seen).containsExactly("migrates the schema", "the barrier is open");
     }
 
     @Test
