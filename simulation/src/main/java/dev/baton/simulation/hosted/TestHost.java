@@ -70,7 +70,7 @@ public final class TestHost implements SimCluster {
         network = new Network(context, LATENCY_NANOS);
         EnsembleConfig ensembleConfig = MemberPlan.ensembleConfig(MEMBERS, 0);
         historyChecker = new HistoryChecker(
-                context, QuorumVerifier.of(ensembleConfig), sid -> member(sid).disk(), "/");
+                context, QuorumVerifier.of(ensembleConfig), sid -> member(sid).stored(), "/");
         for (int sid = 1; sid <= MEMBERS; sid++) {
             ServerConfig config = ServerConfig.standalone(SessionPasswords.apacheCompatible())
                     .withSessions(new SessionPolicy(TICK_MILLIS, SESSION_MILLIS_MIN, SESSION_MILLIS_MAX))
