@@ -48,6 +48,7 @@ class ArchitectureTest {
                 rule("serverKnowsItsCore", Rules::serverKnowsItsCore, "DriverThatKnowsTheClient"),
                 rule("pureUsesNoWorld", Rules::pureUsesNoWorld, "Impure"),
                 rule("pureAsksNoClock", Rules::pureAsksNoClock, "Impure"),
+                rule("pureAsksNoClock", Rules::pureAsksNoClock, "ClockMachine"),
                 rule("pureHasNoSynchronizedMethods", Rules::pureHasNoSynchronizedMethods, "Impure"),
                 rule("pureTakesNoMonitors", Rules::pureTakesNoMonitors, "Impure"),
                 rule("pureHasNoVolatileFields", Rules::pureHasNoVolatileFields, "Impure"),
@@ -90,7 +91,7 @@ class ArchitectureTest {
                 .filter(method -> !java.lang.reflect.Modifier.isPrivate(method.getModifiers()))
                 .map(java.lang.reflect.Method::getName)
                 .toList();
-        assertThat(rules().map(arguments -> (String) arguments.get()[0])).containsExactlyInAnyOrderElementsOf(declared);
+        assertThat(rules().map(arguments -> (String) arguments.get()[0]).distinct()).containsExactlyInAnyOrderElementsOf(declared);
     }
 
     /** Keeps one parser for each stored format. A further reader uses it, and names itself here. */

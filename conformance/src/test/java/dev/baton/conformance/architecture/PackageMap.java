@@ -2,6 +2,7 @@ package dev.baton.conformance.architecture;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.properties.HasName;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -76,8 +77,16 @@ record PackageMap(String root) {
                 .toList());
     }
 
-    /** Returns the packages without threads, clocks, I/O and random numbers. */
-    String[] pure() {
+    /**
+     * Matches the classes without threads, clocks, I/O and random numbers: whole packages, and the machines and rules
+     * in the package of a recipe. Their nested classes count, too.
+     */
+    DescribedPredicate<JavaClass> pure() {
+        return JavaClass.Predicates.resideInAnyPackage(purePackages())
+                .or(member().and(HasName.Predicates.nameMatching(".*(Machine|\\.Cron|\\.StickyAssignment)(\\$.*)?")));
+    }
+
+    private String[] purePackages() {
         return all(Stream.concat(
                         Stream.of(
                                 "wire..",

@@ -83,7 +83,7 @@ final class Rules {
                 .allowEmptyShould(true);
     }
 
-    /** Rule 2: pure packages use no I/O libraries, and nothing that waits, blocks or schedules. */
+    /** Rule 2: pure classes use no I/O libraries, and nothing that waits, blocks or schedules. */
     static ArchRule pureUsesNoWorld(PackageMap packages) {
         DescribedPredicate<JavaClass> world = describe(
                 "are threads, I/O, locks or chance",
@@ -96,8 +96,7 @@ final class Rules {
                         || isBannedIo(type)
                         || isBannedUtility(type));
         return noClasses()
-                .that()
-                .resideInAnyPackage(packages.pure())
+                .that(packages.pure())
                 .should()
                 .dependOnClassesThat(world)
                 .allowEmptyShould(true);
@@ -134,41 +133,37 @@ final class Rules {
         return type.getPackageName().equals(name) || type.getPackageName().startsWith(name + ".");
     }
 
-    /** Rule 2: pure packages use no clocks, random numbers or identity hash codes. */
+    /** Rule 2: pure classes use no clocks, random numbers or identity hash codes. */
     static ArchRule pureAsksNoClock(PackageMap packages) {
         return noClasses()
-                .that()
-                .resideInAnyPackage(packages.pure())
+                .that(packages.pure())
                 .should()
                 .accessTargetWhere(isOneOf(CLOCKS_AND_CHANCE))
                 .allowEmptyShould(true);
     }
 
-    /** Rule 2: pure packages have no synchronized methods. */
+    /** Rule 2: pure classes have no synchronized methods. */
     static ArchRule pureHasNoSynchronizedMethods(PackageMap packages) {
         return methods()
                 .that()
-                .areDeclaredInClassesThat()
-                .resideInAnyPackage(packages.pure())
+                .areDeclaredInClassesThat(packages.pure())
                 .should()
                 .notHaveModifier(JavaModifier.SYNCHRONIZED)
                 .allowEmptyShould(true);
     }
 
-    /** Rule 2: pure packages have no synchronized blocks. */
+    /** Rule 2: pure classes have no synchronized blocks. */
     static ArchRule pureTakesNoMonitors(PackageMap packages) {
         return classes()
-                .that()
-                .resideInAnyPackage(packages.pure())
+                .that(packages.pure())
                 .should(new TakesNoMonitor())
                 .allowEmptyShould(true);
     }
 
-    /** Rule 2: pure packages have no volatile fields. */
+    /** Rule 2: pure classes have no volatile fields. */
     static ArchRule pureHasNoVolatileFields(PackageMap packages) {
         return fields().that()
-                .areDeclaredInClassesThat()
-                .resideInAnyPackage(packages.pure())
+                .areDeclaredInClassesThat(packages.pure())
                 .should()
                 .notHaveModifier(JavaModifier.VOLATILE)
                 .allowEmptyShould(true);
@@ -177,8 +172,7 @@ final class Rules {
     /** Rule 2: a pure class that creates a hash table does not iterate over maps or sets. */
     static ArchRule pureWalksNoHashTables(PackageMap packages) {
         return classes()
-                .that()
-                .resideInAnyPackage(packages.pure())
+                .that(packages.pure())
                 .should(new WalksNoHashTable())
                 .allowEmptyShould(true);
     }

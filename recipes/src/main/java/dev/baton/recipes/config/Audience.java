@@ -1,6 +1,5 @@
 package dev.baton.recipes.config;
 
-import dev.baton.recipes.internal.statemachine.RolloutMachine;
 import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,6 +37,21 @@ public record Audience(Set<String> labels, int percent) {
     /** Returns whether an instance belongs to the audience. The path of the configuration is part of the hash. */
     boolean includes(String path, ConfigInstance instance) {
         boolean labelled = labels.isEmpty() || instance.labels().stream().anyMatch(labels::contains);
-        return labelled && RolloutMachine.placeOf(path, instance.id()) < percent * PARTS_PER_PERCENT;
+        return labelled && placeOf(path, instance.id()) < percent * PARTS_PER_PERCENT;
+    }
+
+    /**
+     * Returns the place of an instance, 0 to 9,999. It is always the same for a key and an instance, and all places are
+     * equally likely. An instance belongs to the first {@code n} ten-thousandths if its place is below {@code n}.
+     */
+    static int placeOf(String key, String instance) {
+        long hash = 0xcbf29ce484222325L;
+        String text = key + "\n" + instance;
+        for (int i = 0; i < text.length(); i++) {
+            hash = (hash ^ text.charAt(i)) * 0x100000001b3L;
+        }
+        hash = (hash ^ (hash >>> 33)) * 0xff51afd7ed558ccdL;
+        hash = (hash ^ (hash >>> 33)) * 0xc4ceb9fe1a85ec53L;
+        return (int) Long.remainderUnsigned(hash ^ (hash >>> 33), 10_000);
     }
 }

@@ -4,9 +4,6 @@ import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.node.SerialExecutor;
-import dev.baton.recipes.internal.statemachine.RolloutMachine;
-import dev.baton.recipes.internal.statemachine.RolloutMachine.Act;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
@@ -14,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Runs a {@link RolloutMachine} for a version that its first audience already sees. */
-final class RolloutDriver {
+final class RolloutDriver implements RolloutMachine.Commands {
     private static final Logger LOG = SafeLogger.of(RolloutDriver.class);
 
     private final ConfigStore store;
@@ -36,14 +33,14 @@ final class RolloutDriver {
         this.version = version;
         this.plan = plan;
         this.acknowledgements = new Acknowledgements(version.number(), List.of());
-        this.machine = plan.newMachine();
+        this.machine = plan.newMachine(this);
         this.progress = new RolloutProgress(updater.path());
     }
 
     static CompletableFuture<RolloutResult> start(
             ConfigStore store, ConfigStateUpdater updater, ConfigVersion version, RolloutPlan plan) {
         RolloutDriver driver = new RolloutDriver(store, updater, version, plan);
-        driver.serial.execute(() -> driver.act(driver.machine::start));
+        driver.serial.execute(driver.machine::start);
         RolloutMonitor monitor = new RolloutMonitor(
                 updater,
                 version.number(),
@@ -53,26 +50,22 @@ final class RolloutDriver {
         return driver.result;
     }
 
-    private interface Step {
-        void take(List<Act> out);
+    @Override
+    public void promote() {
+        LOG.info("a roll-out promotes its version number={}", version.number());
+        end(store.promoteAsync(version.number()), true);
     }
 
-    private void act(Step step) {
-        List<Act> acts = new ArrayList<>();
-        step.take(acts);
-        for (Act act : acts) {
-            LOG.info("roll-out number={} {} step={} reason={}", version.number(), act, machine.step(), reason);
-            switch (act) {
-                case STAGE -> stage();
-                case PROMOTE -> end(store.promoteAsync(version.number()), true);
-                case ROLL_BACK -> end(store.unstageAsync(version.number()), false);
-            }
-        }
+    @Override
+    public void rollBack() {
+        LOG.info("a roll-out rolls back number={} step={} reason={}", version.number(), machine.step(), reason);
+        end(store.unstageAsync(version.number()), false);
     }
 
-    private void stage() {
+    @Override
+    public void stage(int step) {
+        LOG.info("a roll-out begins a step number={} step={}", version.number(), step);
         RecipeUtils.cancel(timer);
-        int step = machine.step();
         count = null;
         timer = RecipeTimer.after(
                 plan.stepTimeout(),
@@ -104,14 +97,14 @@ final class RolloutDriver {
                 reason = "failed instances: " + acknowledgements.failed().size() + ", first "
                         + first.instance().id() + ": " + first.message();
             }
-            act(out -> machine.counted(now.audience(), now.applied(), now.failed(), out));
+            machine.counted(now.audience(), now.applied(), now.failed());
         }
     }
 
     private void fail(String why) {
         if (!machine.isOver()) {
             reason = why;
-            act(machine::failed);
+            machine.failed();
         }
     }
 

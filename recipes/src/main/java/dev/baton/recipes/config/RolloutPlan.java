@@ -1,7 +1,6 @@
 package dev.baton.recipes.config;
 
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.RolloutMachine;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -76,7 +75,7 @@ public final class RolloutPlan {
         return stepTimeout;
     }
 
-    RolloutMachine newMachine() {
-        return new RolloutMachine(audiences.size(), appliedFraction, emptyAudienceAllowed);
+    RolloutMachine newMachine(RolloutMachine.Commands commands) {
+        return new RolloutMachine(audiences.size(), appliedFraction, emptyAudienceAllowed, commands);
     }
 }

@@ -12,9 +12,6 @@ import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.node.SerialExecutor;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
-import dev.baton.recipes.internal.statemachine.PartitionMachine;
-import dev.baton.recipes.internal.statemachine.PartitionMachine.Input;
-import dev.baton.recipes.internal.statemachine.PartitionMachine.Output;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockOwner;
 import dev.baton.recipes.lock.Mutex;
@@ -81,7 +78,7 @@ public final class PartitionAssigner implements AutoCloseable {
     private final SerialExecutor serial = new SerialExecutor();
 
     // The executor guards these.
-    private final PartitionMachine machine = new PartitionMachine();
+    private final PartitionMachine machine = new PartitionMachine(new Commands());
     private final Map<Integer, Claim> claims = new TreeMap<>();
     private boolean closed;
     private int failures;
@@ -160,7 +157,8 @@ public final class PartitionAssigner implements AutoCloseable {
                 watch.close();
                 var unused = leader.close();
                 membership.close();
-                assign(new TreeSet<>());
+                machine.assign(new TreeSet<>());
+                endIfIdle();
             }
         });
         return callbacks.result(ended.copy());
@@ -187,35 +185,16 @@ public final class PartitionAssigner implements AutoCloseable {
         if (!closed) {
             SortedSet<String> mine = new TreeSet<>(partitions);
             mine.removeIf(partition -> !options.id().equals(next.get(partition)));
-            assign(mine);
+            machine.assign(mine);
         }
     }
 
-    private void assign(SortedSet<String> mine) {
-        List<Output> outputs = new ArrayList<>();
-        machine.assign(mine, outputs);
-        execute(outputs);
-    }
-
-    private void tell(Input input, String partition, int ticket, long token) {
+    /** Passes an event to the machine, after those that wait. */
+    private void post(Runnable event) {
         serial.execute(() -> {
-            List<Output> outputs = new ArrayList<>();
-            machine.step(input, partition, ticket, token, outputs);
-            execute(outputs);
+            event.run();
+            endIfIdle();
         });
-    }
-
-    private void execute(List<Output> outputs) {
-        for (Output output : outputs) {
-            switch (output.act()) {
-                case CLAIM -> claim(output.partition(), output.ticket());
-                case DROP -> drop(output.ticket());
-                case BEGIN -> begin(output.ticket());
-                case END -> end(output, false);
-                case ABORT -> end(output, true);
-            }
-        }
-        endIfIdle();
     }
 
     private void endIfIdle() {
@@ -226,25 +205,7 @@ public final class PartitionAssigner implements AutoCloseable {
 
     private void release(LockHandle handle) {
         releasing++;
-        handle.releaseAsync()
-                .whenComplete((done, error) -> serial.execute(() -> {
-                    releasing--;
-                    endIfIdle();
-                }));
-    }
-
-    private void claim(String partition, int ticket) {
-        LockOptions owner = LockOptions.DEFAULT.withOwner(LockOwner.of("partitioner", options.id()));
-        CompletableFuture<LockHandle> future =
-                Mutex.on(client, path + "/claims/" + partition, owner).lockAsync(UNLIMITED);
-        claims.put(ticket, new Claim(future));
-        future.whenComplete((handle, error) -> serial.execute(() -> {
-            if (error == null) {
-                granted(partition, ticket, handle);
-            } else if (claims.remove(ticket) != null) {
-                failed(partition, ticket, RecipeUtils.unwrapped(error));
-            }
-        }));
+        handle.releaseAsync().whenComplete((done, error) -> post(() -> releasing--));
     }
 
     private void granted(String partition, int ticket, LockHandle handle) {
@@ -256,54 +217,75 @@ public final class PartitionAssigner implements AutoCloseable {
         failures = 0;
         claim.handle = handle;
         claim.partition = new Partition(partition, handle);
-        tell(Input.GRANTED, partition, ticket, handle.fencingToken());
-        handle.lost().thenRun(() -> tell(Input.LOST, partition, ticket, 0));
+        post(() -> machine.granted(partition, ticket));
+        handle.lost().thenRun(() -> post(() -> machine.lost(partition, ticket)));
     }
 
     private void failed(String partition, int ticket, Throwable error) {
         if (client.state().isFinal()) {
             close();
-            tell(Input.REFUSED, partition, ticket, 0);
+            post(() -> machine.refused(partition, ticket));
             return;
         }
         LOG.debug("a claim failed path={} partition={} error={}", path, partition, error.toString());
         failures++;
         var unused = RecipeTimer.afterNanos(
-                RecipeTimer.pauseNanos(failures), () -> tell(Input.REFUSED, partition, ticket, 0));
+                RecipeTimer.pauseNanos(failures), () -> post(() -> machine.refused(partition, ticket)));
     }
 
-    private void drop(int ticket) {
-        Claim claim = claims.remove(ticket);
-        if (claim != null && claim.handle != null) {
-            release(claim.handle);
-        } else if (claim != null) {
-            claim.future.cancel(false);
+    /** Executes the commands of the machine. */
+    private final class Commands implements PartitionMachine.Commands {
+        @Override
+        public void claim(String partition, int ticket) {
+            LockOptions owner = LockOptions.DEFAULT.withOwner(LockOwner.of("partitioner", options.id()));
+            CompletableFuture<LockHandle> future =
+                    Mutex.on(client, path + "/claims/" + partition, owner).lockAsync(UNLIMITED);
+            claims.put(ticket, new Claim(future));
+            future.whenComplete((handle, error) -> serial.execute(() -> {
+                if (error == null) {
+                    granted(partition, ticket, handle);
+                } else if (claims.remove(ticket) != null) {
+                    failed(partition, ticket, RecipeUtils.unwrapped(error));
+                }
+            }));
+        }
+
+        @Override
+        public void drop(String partition, int ticket) {
+            Claim claim = claims.remove(ticket);
+            if (claim != null && claim.handle != null) {
+                release(claim.handle);
+            } else if (claim != null) {
+                claim.future.cancel(false);
+            }
+        }
+
+        @Override
+        public void begin(String name, int ticket) {
+            Partition partition = partitionOf(ticket);
+            List<Partition> more = new ArrayList<>(held);
+            more.add(partition);
+            held = List.copyOf(more);
+            LOG.debug("work starts {}", partition);
+            callbacks.execute(() -> listener.onAssigned(partition));
+        }
+
+        @Override
+        public void end(String name, int ticket, boolean lost) {
+            Partition partition = partitionOf(ticket);
+            held = held.stream().filter(other -> other != partition).toList();
+            LOG.debug("work ends lost={} {}", lost, partition);
+            callbacks.execute(() ->
+                    endWork(partition, lost).whenComplete((done, error) -> post(() -> machine.ended(name, ticket))));
         }
     }
 
-    private void begin(int ticket) {
+    private Partition partitionOf(int ticket) {
         Claim claim = claims.get(ticket);
         if (claim == null || claim.partition == null) {
             throw new IllegalStateException("no claim " + ticket);
         }
-        Partition partition = claim.partition;
-        List<Partition> more = new ArrayList<>(held);
-        more.add(partition);
-        held = List.copyOf(more);
-        LOG.debug("work starts {}", partition);
-        callbacks.execute(() -> listener.onAssigned(partition));
-    }
-
-    private void end(Output output, boolean lost) {
-        Claim claim = claims.get(output.ticket());
-        if (claim == null || claim.partition == null) {
-            throw new IllegalStateException("no claim " + output);
-        }
-        Partition partition = claim.partition;
-        held = held.stream().filter(other -> other != partition).toList();
-        LOG.debug("work ends lost={} {}", lost, partition);
-        callbacks.execute(() -> endWork(partition, lost)
-                .whenComplete((done, error) -> tell(Input.ENDED, output.partition(), output.ticket(), 0)));
+        return claim.partition;
     }
 
     private CompletionStage<Void> endWork(Partition partition, boolean lost) {

@@ -9,7 +9,6 @@ import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.node.SerialExecutor;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
-import dev.baton.recipes.internal.statemachine.StickyAssignment;
 import dev.baton.recipes.leader.EndReason;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.LeaderListener;

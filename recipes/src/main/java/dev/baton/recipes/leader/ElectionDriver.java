@@ -18,16 +18,10 @@ import dev.baton.recipes.internal.node.OrderedNotifier;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.SerialExecutor;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
-import dev.baton.recipes.internal.statemachine.ElectionMachine;
-import dev.baton.recipes.internal.statemachine.ElectionMachine.Input;
-import dev.baton.recipes.internal.statemachine.ElectionMachine.Output;
 import dev.baton.recipes.internal.statemachine.NodeLossReason;
 import dev.baton.recipes.internal.statemachine.NotAdmittedReason;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -38,41 +32,13 @@ import org.slf4j.Logger;
 
 /**
  * Drives one {@link ElectionMachine}. Any thread can add an event. One thread at a time takes the events in order, and
- * executes the outputs of the machine.
+ * executes the commands of the machine.
  */
-final class ElectionDriver {
+final class ElectionDriver implements ElectionMachine.Commands {
     private static final Logger LOG = SafeLogger.of(LeaderLatch.class);
     private static final Duration FOREVER = Duration.ofDays(10_000);
     private static final Duration PAUSE_AFTER_REJECTION = Duration.ofSeconds(1);
     private static final long REFUSAL_LOG_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-    /** An input of the machine, with its subject. */
-    private record PendingEvent(
-            Input input,
-            @Nullable Run about,
-            @Nullable EndReason why,
-            @Nullable HeldNode held,
-            @Nullable Resignation resignation) {
-        PendingEvent(Input input, @Nullable Run about, @Nullable EndReason why, @Nullable HeldNode held) {
-            this(input, about, why, held, null);
-        }
-    }
-
-    /** The end of a leadership on purpose, and the time until which the latch takes part in no election. */
-    private record Resignation(Leadership leadership, long untilNanos) {}
-
-    /**
-     * One participation in the election, from the creation of a znode to its end. The driver ignores events of earlier
-     * runs.
-     */
-    private static final class Run {
-        private @Nullable ContentionDriver driver;
-        private @Nullable Leadership leadership;
-        private boolean withdrawn;
-
-        /** Whether the znode was deleted while the leader's task still runs. */
-        private boolean releasedDuringTask;
-    }
 
     private final BatonClient client;
     private final Callbacks callbacks;
@@ -82,17 +48,14 @@ final class ElectionDriver {
     private final ElectionMachine machine;
     private final AtomicBoolean begun = new AtomicBoolean();
     private volatile boolean closed;
-    private final OrderedNotifier<PendingEvent> inbox = new OrderedNotifier<>();
+    private final SerialExecutor serial = new SerialExecutor();
     private final OrderedNotifier<Consumer<LeaderListener>> calls = new OrderedNotifier<>();
     private final LatestLeadership latest = new LatestLeadership();
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
-    // only the thread that takes events uses these
-    private final List<Output> outputs = new ArrayList<>();
+    // The executor guards these.
     private @Nullable Run run;
-    private @Nullable HeldNode admitted;
-    private @Nullable Resignation pendingCooldown;
-    private boolean stopped;
+    private long cooldownEndNanos;
 
     /** Whether a leader has a task, which keeps the znode until it returns. */
     private volatile boolean hasTask;
@@ -110,8 +73,7 @@ final class ElectionDriver {
         this.path = path;
         this.options = options;
         this.monitor = new SessionMonitor(client, path);
-        this.machine = new ElectionMachine();
-        inbox.subscribe(this::take);
+        this.machine = new ElectionMachine(this);
         calls.subscribe(call -> call.accept(latest));
     }
 
@@ -139,11 +101,11 @@ final class ElectionDriver {
             checker.start();
             gone.whenComplete((done, error) -> checker.stop());
         }
-        tell(Input.START);
+        post(machine::start);
     }
 
     private void onHealthCheck(boolean healthy) {
-        post(new PendingEvent(healthy ? Input.HEALTHY : Input.UNHEALTHY, null, EndReason.UNHEALTHY, null));
+        post(() -> machine.healthChecked(healthy));
     }
 
     ListenerRegistration addListener(LeaderListener listener) {
@@ -177,10 +139,27 @@ final class ElectionDriver {
         return callbacks.result(gone.copy());
     }
 
-    /** Ends the given leadership, unless it is over. */
+    /** Ends the given leadership, unless it is over. If it has several resignations, the longest cooldown counts. */
     void resign(Leadership from, Duration cooldown, EndReason reason) {
-        Resignation resignation = new Resignation(from, System.nanoTime() + RecipeTimer.boundedNanos(cooldown));
-        post(new PendingEvent(Input.RESIGN, null, reason, null, resignation));
+        long endNanos = System.nanoTime() + RecipeTimer.boundedNanos(cooldown);
+        post(() -> {
+            if (from != lastLeadership) {
+                return;
+            }
+            boolean wasCooling = machine.isCooling();
+            machine.resign(reason);
+            if (machine.isCooling() && (!wasCooling || endNanos - cooldownEndNanos > 0)) {
+                cooldownEndNanos = endNanos;
+                var unused =
+                        RecipeTimer.afterNanos(endNanos - System.nanoTime(), () -> post(() -> endCooldown(endNanos)));
+            }
+        });
+    }
+
+    private void endCooldown(long endNanos) {
+        if (endNanos == cooldownEndNanos) {
+            machine.cooledDown();
+        }
     }
 
     /** Resigns from the current leadership, or extends the cooldown after the last one. */
@@ -194,145 +173,79 @@ final class ElectionDriver {
     /** Ends the participation. */
     void close() {
         closed = true;
-        tell(Input.STOP);
+        post(() -> machine.stop(EndReason.CLOSED));
     }
 
-    void tell(Input input) {
-        post(new PendingEvent(input, null, input == Input.STOP ? EndReason.CLOSED : null, null));
-    }
-
-    private void post(PendingEvent event) {
-        inbox.publish(event);
-        inbox.deliver();
-    }
-
-    private void take(PendingEvent event) {
-        if (event.about() != null && event.about() != run || isOutdated(event)) {
-            return;
-        }
-        if (!mustWait(event)) {
-            act(event);
-        }
-        if (stopped && (run == null || run.releasedDuringTask)) {
-            monitor.close();
-            gone.complete(null);
-            nextLeadership.completeExceptionally(
-                    new ClientClosedException(new ErrorContext("lead", path, client.lastZxid()), Applied.NO));
-        }
-    }
-
-    /** Returns whether the event must wait; then it is posted again later. */
-    private boolean mustWait(PendingEvent event) {
-        Run own = run;
-        return own != null && event.input() == Input.FINISHED && awaitsTask(own, event);
-    }
-
-    /**
-     * A run ends only when the leader's task has returned. Otherwise this participant could be elected again and do no
-     * work.
-     */
-    private boolean awaitsTask(Run own, PendingEvent end) {
-        if (own.leadership == null || own.leadership.taskReturned().isDone()) {
-            return false;
-        }
-        own.releasedDuringTask = true;
-        own.leadership.taskReturned().thenRun(() -> post(end));
-        return true;
-    }
-
-    private void act(PendingEvent event) {
-        if (event.input() == Input.ADMITTED && event.held() != null) {
-            admitted = event.held();
-            // not before the admission: there would be no leadership to end
-            admitted.revocation()
-                    .thenRun(() -> post(
-                            new PendingEvent(Input.REVOCATION_REQUESTED, event.about(), EndReason.PREEMPTED, null)));
-        }
-        stopped |= event.input() == Input.STOP;
-        machine.step(event.input(), outputs);
-        List<Output> now = List.copyOf(outputs);
-        outputs.clear();
-        for (Output output : now) {
-            execute(output, event);
-        }
-        if (event.resignation() != null) {
-            coolDown(event.resignation());
-        }
-        if (event.input() == Input.FINISHED || event.input() == Input.REFUSED) {
-            run = now.contains(Output.CONTEND) ? run : null;
-        }
-    }
-
-    private boolean isOutdated(PendingEvent event) {
-        Resignation resignation = event.resignation();
-        return switch (event.input()) {
-            case RESIGN -> resignation == null || resignation.leadership() != lastLeadership;
-            case COOLED_DOWN -> !Objects.equals(resignation, pendingCooldown);
-            default -> false;
-        };
-    }
-
-    /** If a leadership has several resignations, the longest cooldown counts. */
-    private void coolDown(Resignation resignation) {
-        Resignation before = pendingCooldown;
-        if (!machine.isCooling()) {
-            pendingCooldown = null;
-        } else if (before == null || resignation.untilNanos() - before.untilNanos() > 0) {
-            pendingCooldown = resignation;
-            var unused = RecipeTimer.afterNanos(
-                    resignation.untilNanos() - System.nanoTime(),
-                    () -> post(new PendingEvent(Input.COOLED_DOWN, null, null, null, resignation)));
-        }
-    }
-
-    private void execute(Output output, PendingEvent event) {
-        switch (output) {
-            case CONTEND -> contend();
-            case ANNOUNCE -> announce();
-            case END -> endLeadership(event.why() == null ? EndReason.CLOSED : event.why());
-            case WITHDRAW -> withdraw();
-            case PAUSE -> {
-                var unused = RecipeTimer.after(
-                        ExponentialBackoff.randomised(PAUSE_AFTER_REJECTION), () -> tell(Input.PAUSE_OVER));
+    /** Passes an event to the machine, after those that wait. */
+    private void post(Runnable event) {
+        serial.execute(() -> {
+            event.run();
+            if (machine.isStopped() && (run == null || run.releasedDuringTask)) {
+                monitor.close();
+                gone.complete(null);
+                nextLeadership.completeExceptionally(
+                        new ClientClosedException(new ErrorContext("lead", path, client.lastZxid()), Applied.NO));
             }
-        }
+        });
     }
 
-    private void contend() {
+    @Override
+    public void contend() {
         Run next = new Run();
         run = next;
-        admitted = null;
         byte[] data = options.id().getBytes(StandardCharsets.UTF_8);
         ContentionSpec spec = ContentionSpec.of(path, options.layout().label(), AdmissionRule.MUTEX, true, FOREVER)
                 .withData(() -> data);
-        ContentionDriver driver = ContentionDriver.start(monitor, spec, new Caller(next));
-        next.driver = driver;
-        if (next.withdrawn) {
-            driver.abandon();
-        }
-        driver.finished().thenRun(() -> post(new PendingEvent(Input.FINISHED, next, null, null)));
+        next.driver = ContentionDriver.start(monitor, spec, next);
+        next.driver.finished().thenRun(() -> next.postIfCurrent(next::finish));
     }
 
-    private final class Caller implements ContentionDriver.Listener {
-        private final Run own;
+    @Override
+    public void pause() {
+        var unused =
+                RecipeTimer.after(ExponentialBackoff.randomised(PAUSE_AFTER_REJECTION), () -> post(machine::pauseOver));
+    }
 
-        Caller(Run own) {
-            this.own = own;
+    /** One participation in the election, from the creation of a znode to its end. */
+    private final class Run implements ContentionDriver.Listener {
+        private @Nullable ContentionDriver driver;
+        private @Nullable HeldNode node;
+        private @Nullable Leadership leadership;
+
+        /** Whether the znode was deleted while the leader's task still runs. */
+        private boolean releasedDuringTask;
+
+        /** Passes an event to the machine, unless this run is over by then. */
+        void postIfCurrent(Runnable event) {
+            post(() -> {
+                if (run == this) {
+                    event.run();
+                }
+            });
         }
 
         @Override
         public boolean admitted(HeldNode held) {
-            held.lost().thenAccept(loss -> post(new PendingEvent(Input.LOST, own, reasonOf(loss), null)));
-            post(new PendingEvent(Input.ADMITTED, own, null, held));
+            held.lost().thenAccept(loss -> postIfCurrent(() -> machine.lost(reasonOf(loss))));
+            postIfCurrent(() -> {
+                node = held;
+                // not before the admission: there would be no leadership to end
+                held.revocation().thenRun(() -> postIfCurrent(machine::revocationRequested));
+                machine.admitted();
+            });
             return true;
         }
 
         @Override
         public void gaveUp(NotAdmittedReason reason, @Nullable Throwable cause) {
             if (reason == NotAdmittedReason.CLOSED) {
-                post(new PendingEvent(Input.STOP, own, EndReason.CLIENT_CLOSED, null));
+                postIfCurrent(() -> machine.stop(EndReason.CLIENT_CLOSED));
             } else if (reason == NotAdmittedReason.REFUSED && cause != null) {
-                refuse(own, cause);
+                reportRefusal(cause);
+                postIfCurrent(() -> {
+                    run = null;
+                    machine.refused();
+                });
             }
         }
 
@@ -340,9 +253,32 @@ final class ElectionDriver {
         public void lost(NodeLossReason reason) {
             // the end of the run follows
         }
+
+        /**
+         * Ends the run when the leader's task has returned. Otherwise this participant could be elected again and do no
+         * work.
+         */
+        void finish() {
+            if (leadership == null || leadership.taskReturned().isDone()) {
+                run = null;
+                machine.finished();
+            } else {
+                releasedDuringTask = true;
+                leadership.taskReturned().thenRun(() -> postIfCurrent(this::finish));
+            }
+        }
+
+        void removeNode() {
+            if (node != null) {
+                node.release();
+            }
+            if (driver != null) {
+                driver.abandon();
+            }
+        }
     }
 
-    private void refuse(Run own, Throwable cause) {
+    private void reportRefusal(Throwable cause) {
         long now = System.nanoTime();
         if (refusalLoggedNanos == 0 || now - refusalLoggedNanos > REFUSAL_LOG_NANOS) {
             refusalLoggedNanos = now;
@@ -354,20 +290,19 @@ final class ElectionDriver {
         }
         calls.publish(listener -> listener.onElectionFailed(cause));
         calls.deliver();
-        post(new PendingEvent(Input.REFUSED, own, null, null));
     }
 
-    private void announce() {
-        HeldNode held = admitted;
-        if (held == null) {
+    @Override
+    public void announce() {
+        Run current = run;
+        if (current == null || current.node == null) {
             throw new IllegalStateException("elected without a node: " + this);
         }
+        HeldNode held = current.node;
         Leadership elected = new Leadership(held, hasTask);
         leadership = elected;
         lastLeadership = elected;
-        if (run != null) {
-            run.leadership = elected;
-        }
+        current.leadership = elected;
         LOG.info("elected path={} id={} {}", path, options.id(), held);
         CompletableFuture<Leadership> waiting = nextLeadership;
         calls.publish(listener -> listener.onElected(elected));
@@ -400,7 +335,8 @@ final class ElectionDriver {
         }
     }
 
-    private void endLeadership(EndReason reason) {
+    @Override
+    public void end(EndReason reason) {
         Leadership ended = leadership;
         if (ended == null) {
             throw new IllegalStateException("no leadership to end: " + this);
@@ -417,27 +353,13 @@ final class ElectionDriver {
         calls.deliver();
     }
 
-    private void withdraw() {
-        Run now = run;
-        HeldNode held = admitted;
-        if (now == null) {
-            return;
-        }
-        if (now.leadership == null) {
-            leave(now, held);
-        } else {
-            now.leadership.nodeRemovable().thenRun(() -> leave(now, held));
-        }
-    }
-
-    private static void leave(Run now, @Nullable HeldNode held) {
-        now.withdrawn = true;
-
-        if (held != null) {
-            held.release();
-        }
-        if (now.driver != null) {
-            now.driver.abandon();
+    @Override
+    public void withdraw() {
+        Run current = run;
+        if (current != null && current.leadership != null) {
+            current.leadership.nodeRemovable().thenRun(current::removeNode);
+        } else if (current != null) {
+            current.removeNode();
         }
     }
 

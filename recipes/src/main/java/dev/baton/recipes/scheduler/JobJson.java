@@ -4,8 +4,8 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.baton.recipes.internal.node.Json;
-import dev.baton.recipes.internal.statemachine.JobMachine;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,25 +19,25 @@ final class JobJson {
     static byte[] write(JobMachine.State state) {
         return Json.object(out -> {
             out.writeNumberField("cursor", state.cursorMillis());
-            JobMachine.Run running = state.running();
+            JobRun running = state.running();
             if (running != null) {
                 out.writeFieldName("running");
                 write(out, running);
             }
             out.writeArrayFieldStart("history");
-            for (JobMachine.Run run : state.history()) {
+            for (JobRun run : state.history()) {
                 write(out, run);
             }
             out.writeEndArray();
         });
     }
 
-    private static void write(JsonGenerator out, JobMachine.Run run) throws IOException {
+    private static void write(JsonGenerator out, JobRun run) throws IOException {
         String message = run.message();
         out.writeStartObject();
-        out.writeNumberField("due", run.dueMillis());
-        out.writeNumberField("started", run.startedMillis());
-        out.writeNumberField("ended", run.endedMillis());
+        out.writeNumberField("due", run.due().toEpochMilli());
+        out.writeNumberField("started", run.started().toEpochMilli());
+        out.writeNumberField("ended", run.ended().toEpochMilli());
         out.writeStringField("outcome", run.outcome().name());
         out.writeStringField("instance", run.instance());
         out.writeNumberField("token", run.fencingToken());
@@ -53,8 +53,8 @@ final class JobJson {
      */
     static JobMachine.State read(byte[] json) throws IOException {
         long cursor = 0;
-        JobMachine.Run running = null;
-        List<JobMachine.Run> history = new ArrayList<>();
+        JobRun running = null;
+        List<JobRun> history = new ArrayList<>();
         try (JsonParser in = Json.FACTORY.createParser(json)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("not a JSON object");
@@ -76,20 +76,20 @@ final class JobJson {
         return new JobMachine.State(cursor, running, history);
     }
 
-    private static JobMachine.Run readRun(JsonParser in) throws IOException {
-        long due = 0;
-        long started = 0;
-        long ended = 0;
+    private static JobRun readRun(JsonParser in) throws IOException {
+        Instant due = Instant.EPOCH;
+        Instant started = Instant.EPOCH;
+        Instant ended = Instant.EPOCH;
         long token = 0;
-        JobMachine.Outcome outcome = JobMachine.Outcome.RUNNING;
+        JobOutcome outcome = JobOutcome.RUNNING;
         String instance = "";
         String message = "";
         for (@Nullable String member = in.nextFieldName(); member != null; member = in.nextFieldName()) {
             in.nextToken();
             switch (member) {
-                case "due" -> due = in.getValueAsLong();
-                case "started" -> started = in.getValueAsLong();
-                case "ended" -> ended = in.getValueAsLong();
+                case "due" -> due = Instant.ofEpochMilli(in.getValueAsLong());
+                case "started" -> started = Instant.ofEpochMilli(in.getValueAsLong());
+                case "ended" -> ended = Instant.ofEpochMilli(in.getValueAsLong());
                 case "token" -> token = in.getValueAsLong();
                 case "outcome" -> outcome = outcomeOf(in.getValueAsString(""));
                 case "instance" -> instance = in.getValueAsString("");
@@ -97,11 +97,11 @@ final class JobJson {
                 default -> in.skipChildren();
             }
         }
-        return new JobMachine.Run(due, started, ended, outcome, instance, token, message);
+        return new JobRun(due, started, ended, outcome, instance, token, message);
     }
 
-    private static JobMachine.Outcome outcomeOf(String name) throws IOException {
-        for (JobMachine.Outcome outcome : JobMachine.Outcome.values()) {
+    private static JobOutcome outcomeOf(String name) throws IOException {
+        for (JobOutcome outcome : JobOutcome.values()) {
             if (outcome.name().equals(name)) {
                 return outcome;
             }

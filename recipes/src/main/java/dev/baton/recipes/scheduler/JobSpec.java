@@ -1,10 +1,9 @@
 package dev.baton.recipes.scheduler;
 
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.Cron;
-import dev.baton.recipes.internal.statemachine.JobMachine;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.function.LongUnaryOperator;
 
 /**
  * A job and its schedule. All instances should use the same specification. Immutable: each {@code with} method returns
@@ -13,11 +12,11 @@ import java.time.ZoneId;
 public final class JobSpec {
 
     private final String name;
-    private final JobMachine.Times times;
+    private final LongUnaryOperator times;
     private final String schedule;
     private final MisfirePolicy misfire;
 
-    private JobSpec(String name, JobMachine.Times times, String schedule, MisfirePolicy misfire) {
+    private JobSpec(String name, LongUnaryOperator times, String schedule, MisfirePolicy misfire) {
         this.name = RecipeUtils.name("job name", name);
         this.times = times;
         this.schedule = schedule;
@@ -61,8 +60,9 @@ public final class JobSpec {
         return name;
     }
 
-    JobMachine.Times times() {
-        return times;
+    /** Returns the first time after another one, in milliseconds since the epoch, or {@link Long#MAX_VALUE}. */
+    long nextAfter(long millis) {
+        return times.applyAsLong(millis);
     }
 
     MisfirePolicy misfire() {

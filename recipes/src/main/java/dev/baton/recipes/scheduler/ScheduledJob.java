@@ -14,18 +14,15 @@ import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.node.SerialExecutor;
-import dev.baton.recipes.internal.statemachine.JobMachine;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockOwner;
 import dev.baton.recipes.lock.Mutex;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +35,6 @@ public final class ScheduledJob implements AutoCloseable {
 
     /** The delay after which {@link MisfirePolicy#SKIP} skips a time. */
     private static final Duration MISFIRE_THRESHOLD = Duration.ofMinutes(1);
-
-    private static final int HISTORY_MAX = 50;
 
     private final BatonClient client;
     private final Callbacks callbacks;
@@ -71,28 +66,7 @@ public final class ScheduledJob implements AutoCloseable {
         this.task = task;
         LockOptions owner = LockOptions.DEFAULT.withOwner(LockOwner.of("scheduler", instance));
         this.mutex = Mutex.on(this.client, path + "/lock", owner);
-        this.machine = new JobMachine(
-                spec.times(),
-                new JobMachine.Rules(misfireOf(spec.misfire()), MISFIRE_THRESHOLD.toMillis(), HISTORY_MAX),
-                instance);
-    }
-
-    private static JobMachine.Misfire misfireOf(MisfirePolicy misfire) {
-        return switch (misfire) {
-            case SKIP -> JobMachine.Misfire.SKIP;
-            case RUN_ONCE -> JobMachine.Misfire.RUN_ONCE;
-            case RUN_ALL -> JobMachine.Misfire.RUN_ALL;
-        };
-    }
-
-    private static JobOutcome outcomeOf(JobMachine.Outcome outcome) {
-        return switch (outcome) {
-            case RUNNING -> JobOutcome.RUNNING;
-            case DONE -> JobOutcome.DONE;
-            case FAILED -> JobOutcome.FAILED;
-            case ABANDONED -> JobOutcome.ABANDONED;
-            case MISSED -> JobOutcome.MISSED;
-        };
+        this.machine = new JobMachine(spec, MISFIRE_THRESHOLD.toMillis(), instance, new Commands());
     }
 
     /** Returns the path below which the job has its znodes. */
@@ -101,7 +75,7 @@ public final class ScheduledJob implements AutoCloseable {
     }
 
     void start() {
-        step(machine::tick);
+        serial.execute(machine::tick);
     }
 
     /**
@@ -120,23 +94,12 @@ public final class ScheduledJob implements AutoCloseable {
             JobMachine.State known = snapshot.exists() ? parse(snapshot) : null;
             if (known != null) {
                 if (known.running() != null) {
-                    runs.add(runOf(known.running()));
+                    runs.add(known.running());
                 }
-                known.history().forEach(run -> runs.add(runOf(run)));
+                runs.addAll(known.history());
             }
             return runs;
         }));
-    }
-
-    private static JobRun runOf(JobMachine.Run run) {
-        return new JobRun(
-                Instant.ofEpochMilli(run.dueMillis()),
-                Instant.ofEpochMilli(run.startedMillis()),
-                Instant.ofEpochMilli(run.endedMillis()),
-                outcomeOf(run.outcome()),
-                run.instance(),
-                run.fencingToken(),
-                run.message());
     }
 
     /**
@@ -145,15 +108,15 @@ public final class ScheduledJob implements AutoCloseable {
      */
     @CheckReturnValue
     public CompletableFuture<Void> closeAsync() {
-        step(out -> {
+        serial.execute(() -> {
             closing = true;
             RecipeUtils.cancel(timer);
             if (worker != null) {
                 worker.interrupt();
             }
-            machine.stop(out);
+            machine.stop();
             // the machine can be waiting before it tries again
-            machine.tick(out);
+            machine.tick();
         });
         return callbacks.result(finished.copy());
     }
@@ -162,59 +125,6 @@ public final class ScheduledJob implements AutoCloseable {
     @Override
     public void close() {
         var unused = closeAsync();
-    }
-
-    private interface Step {
-        void take(List<JobMachine.Output> out);
-    }
-
-    private void step(Step step) {
-        serial.execute(() -> {
-            List<JobMachine.Output> outputs = new ArrayList<>();
-            step.take(outputs);
-            LOG.trace("job={} {} -> {}", path, machine, outputs);
-            outputs.forEach(this::execute);
-        });
-    }
-
-    private void execute(JobMachine.Output output) {
-        switch (output.act()) {
-            case LOOK -> look();
-            case LOCK -> lock();
-            case COMMIT -> commit(Objects.requireNonNull(output.state()));
-            case RUN -> run(Objects.requireNonNull(output.run()));
-            case UNLOCK -> {
-                if (lock != null) {
-                    lock.release();
-                    lock = null;
-                }
-            }
-            case WAIT -> pause(Duration.ofMillis(output.millis()));
-            case BACK_OFF -> pause(ExponentialBackoff.randomised(RETRY));
-            case FINISHED -> finished.complete(null);
-        }
-    }
-
-    private void pause(Duration time) {
-        if (client.state().isFinal()) {
-            finished.complete(null);
-        } else {
-            timer = RecipeTimer.after(time, () -> step(machine::tick));
-        }
-    }
-
-    private void look() {
-        NodeWatch.readAsync(client, state)
-                .whenComplete((snapshot, error) -> step(out -> {
-                    if (error != null) {
-                        LOG.debug("the state of a job was not read path={}", path, error);
-                        machine.failed(out);
-                        return;
-                    }
-                    version = snapshot.version();
-                    exists = snapshot.exists();
-                    machine.seen(snapshot.exists() ? parse(snapshot) : null, clock.millis(), out);
-                }));
     }
 
     /** Returns null if the data are not a state. The job then starts without a history. */
@@ -227,69 +137,124 @@ public final class ScheduledJob implements AutoCloseable {
         }
     }
 
-    private void lock() {
-        mutex.tryLockAsync()
-                .whenComplete((taken, error) -> step(out -> {
-                    if (error != null) {
-                        LOG.debug("the lock of a job was not taken path={}", path, error);
-                        machine.failed(out);
-                    } else if (taken.isEmpty()) {
-                        machine.busy(out);
-                    } else {
-                        LockHandle held = taken.get();
-                        lock = held;
-                        held.lost()
-                                .thenRun(() -> step(later -> {
-                                    if (lock == held) {
-                                        lock = null;
-                                        machine.lost(later);
-                                    }
-                                }));
-                        machine.locked(held.fencingToken(), out);
-                    }
-                }));
-    }
-
-    private void commit(JobMachine.State next) {
-        byte[] json = JobJson.write(next);
-        LockHandle held = lock;
-        CompletableFuture<?> written;
-        if (held != null) {
-            written = held.fence(client.transaction().setData(state, json, version))
-                    .commitAsync();
-        } else if (exists) {
-            written = client.transaction().setData(state, json, version).commitAsync();
-        } else {
-            written = RecipeUtils.ensureExists(
-                    client, state, json, CreateOptions.of(CreateMode.PERSISTENT).withParents());
+    /** Executes the commands of the machine, and passes each result to it through the executor. */
+    private final class Commands implements JobMachine.Commands {
+        @Override
+        public void read() {
+            NodeWatch.readAsync(client, state)
+                    .whenComplete((snapshot, error) -> serial.execute(() -> {
+                        if (error != null) {
+                            LOG.debug("the state of a job was not read path={}", path, error);
+                            machine.failed();
+                            return;
+                        }
+                        version = snapshot.version();
+                        exists = snapshot.exists();
+                        machine.seen(snapshot.exists() ? parse(snapshot) : null, clock.millis());
+                    }));
         }
-        written.whenComplete((done, error) -> step(out -> {
-            if (error == null) {
-                version++;
-                machine.committed(out);
+
+        @Override
+        public void tryLock() {
+            mutex.tryLockAsync()
+                    .whenComplete((taken, error) -> serial.execute(() -> {
+                        if (error != null) {
+                            LOG.debug("the lock of a job was not taken path={}", path, error);
+                            machine.failed();
+                        } else if (taken.isEmpty()) {
+                            machine.busy();
+                        } else {
+                            LockHandle held = taken.get();
+                            lock = held;
+                            held.lost()
+                                    .thenRun(() -> serial.execute(() -> {
+                                        if (lock == held) {
+                                            lock = null;
+                                            machine.lost();
+                                        }
+                                    }));
+                            machine.locked(held.fencingToken());
+                        }
+                    }));
+        }
+
+        @Override
+        public void write(JobMachine.State next) {
+            byte[] json = JobJson.write(next);
+            LockHandle held = lock;
+            CompletableFuture<?> written;
+            if (held != null) {
+                written = held.fence(client.transaction().setData(state, json, version))
+                        .commitAsync();
+            } else if (exists) {
+                written = client.transaction().setData(state, json, version).commitAsync();
             } else {
-                LOG.debug("the state of a job was not written path={}", path, error);
-                machine.uncertain(out);
+                written = RecipeUtils.ensureExists(
+                        client,
+                        state,
+                        json,
+                        CreateOptions.of(CreateMode.PERSISTENT).withParents());
             }
-        }));
+            written.whenComplete((done, error) -> serial.execute(() -> {
+                if (error == null) {
+                    version++;
+                    machine.committed();
+                } else {
+                    LOG.debug("the state of a job was not written path={}", path, error);
+                    machine.uncertain();
+                }
+            }));
+        }
+
+        @Override
+        public void runTask(JobRun run) {
+            LockHandle held = lock;
+            if (held == null) {
+                serial.execute(() -> machine.ran(JobOutcome.FAILED, "the lock was lost", clock.millis()));
+                return;
+            }
+            LOG.info("a job starts path={} due={} token={}", path, run.due().toEpochMilli(), run.fencingToken());
+            Thread thread = new Thread(() -> work(run, held), "baton-job-" + spec.name());
+            thread.setDaemon(true);
+            if (!isStarted(thread)) {
+                serial.execute(() -> machine.ran(JobOutcome.FAILED, "no thread could be started", clock.millis()));
+                return;
+            }
+            worker = thread;
+            if (closing) {
+                thread.interrupt();
+            }
+        }
+
+        @Override
+        public void unlock() {
+            if (lock != null) {
+                lock.release();
+                lock = null;
+            }
+        }
+
+        @Override
+        public void waitFor(long millis) {
+            pause(Duration.ofMillis(millis));
+        }
+
+        @Override
+        public void backOff() {
+            pause(ExponentialBackoff.randomised(RETRY));
+        }
+
+        @Override
+        public void finished() {
+            finished.complete(null);
+        }
     }
 
-    private void run(JobMachine.Run run) {
-        LockHandle held = lock;
-        if (held == null) {
-            step(out -> machine.ran(JobMachine.Outcome.FAILED, "the lock was lost", clock.millis(), out));
-            return;
-        }
-        LOG.info("a job starts path={} due={} token={}", path, run.dueMillis(), run.fencingToken());
-        Thread thread = new Thread(() -> work(run, held), "baton-job-" + spec.name());
-        thread.setDaemon(true);
-        if (!isStarted(thread)) {
-            step(out -> machine.ran(JobMachine.Outcome.FAILED, "no thread could be started", clock.millis(), out));
-            return;
-        }
-        worker = thread;
-        if (closing) {
-            thread.interrupt();
+    private void pause(Duration time) {
+        if (client.state().isFinal()) {
+            finished.complete(null);
+        } else {
+            timer = RecipeTimer.after(time, () -> serial.execute(machine::tick));
         }
     }
 
@@ -307,15 +272,15 @@ public final class ScheduledJob implements AutoCloseable {
         }
     }
 
-    private void work(JobMachine.Run run, LockHandle held) {
-        JobMachine.Outcome outcome = JobMachine.Outcome.FAILED;
+    private void work(JobRun run, LockHandle held) {
+        JobOutcome outcome = JobOutcome.FAILED;
         String message = "the task ended with an error";
         try {
             held.run(context -> {
-                task.run(new JobContext(Instant.ofEpochMilli(run.dueMillis()), context));
+                task.run(new JobContext(run.due(), context));
                 return true;
             });
-            outcome = JobMachine.Outcome.DONE;
+            outcome = JobOutcome.DONE;
             message = "";
         } catch (LockLostException e) {
             message = String.valueOf(e.getMessage());
@@ -326,11 +291,11 @@ public final class ScheduledJob implements AutoCloseable {
             message = e.toString();
             LOG.warn("a job failed path={}", path, e);
         } finally {
-            JobMachine.Outcome how = outcome;
+            JobOutcome how = outcome;
             String why = message;
-            step(out -> {
+            serial.execute(() -> {
                 worker = null;
-                machine.ran(how, why, clock.millis(), out);
+                machine.ran(how, why, clock.millis());
             });
         }
     }

@@ -2,8 +2,7 @@ package dev.baton.recipes.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.recipes.internal.statemachine.RolloutMachine;
-import dev.baton.recipes.internal.statemachine.RolloutMachine.Act;
+import dev.baton.recipes.config.RolloutRecorder.Act;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -73,17 +72,17 @@ class RolloutProgressTest {
     @Test
     void aVersionThatKillsTheCanaryIsRolledBack() {
         RolloutPlan plan = RolloutPlan.percentages(Duration.ofMinutes(1), 100, 100);
-        RolloutMachine machine = plan.newMachine();
-        RolloutProgress progress = new RolloutProgress(PATH);
         List<Act> acts = new ArrayList<>();
-        machine.start(acts);
+        RolloutMachine machine = plan.newMachine(new RolloutRecorder(acts));
+        RolloutProgress progress = new RolloutProgress(PATH);
+        machine.start();
         machine.staged();
         for (Acknowledgements report : List.of(acks(ack("canary", 6, true)), acks(), acks())) {
             RolloutProgress.Count count = progress.count(Audience.ALL, report);
-            machine.counted(count.audience(), count.applied(), count.failed(), acts);
+            machine.counted(count.audience(), count.applied(), count.failed());
         }
         assertThat(acts).containsExactly(Act.STAGE);
-        machine.failed(acts);
+        machine.failed();
         assertThat(acts).containsExactly(Act.STAGE, Act.ROLL_BACK);
     }
 
@@ -95,16 +94,16 @@ class RolloutProgressTest {
             Random random = new Random(seed);
             double fraction = random.nextInt(11) / 10.0;
             List<Audience> audiences = List.of(Audience.percent(30), Audience.percent(60), Audience.ALL);
+            List<Act> acts = new ArrayList<>();
             RolloutMachine machine = RolloutPlan.of(Duration.ofMinutes(1), audiences.toArray(Audience[]::new))
                     .withAppliedFraction(fraction)
-                    .newMachine();
+                    .newMachine(new RolloutRecorder(acts));
             RolloutProgress progress = new RolloutProgress(PATH);
             Map<String, Boolean> answers = new HashMap<>();
             Set<String> present = new HashSet<>();
             Set<String> seen = new HashSet<>();
             Set<String> failed = new HashSet<>();
-            List<Act> acts = new ArrayList<>();
-            machine.start(acts);
+            machine.start();
             for (int move = 0; move < 400 && !machine.isOver(); move++) {
                 String one = "pod-" + random.nextInt(8);
                 if (random.nextInt(20) == 0 && present.remove(one)) {
@@ -132,7 +131,7 @@ class RolloutProgressTest {
                         .count();
                 RolloutProgress.Count count = progress.count(audience, acks(acks));
                 acts.clear();
-                machine.counted(count.audience(), count.applied(), count.failed(), acts);
+                machine.counted(count.audience(), count.applied(), count.failed());
                 if (acts.contains(Act.STAGE) || acts.contains(Act.PROMOTE)) {
                     // audiences grow, so all instances that were seen are in this one
                     assertThat(seen).as("seed %d", seed).isNotEmpty();

@@ -10,8 +10,8 @@ class JobSpecTest {
     @Test
     void aJobWithAPeriodRunsAtItsMultiples() {
         JobSpec job = JobSpec.of("report", Duration.ofSeconds(90));
-        assertThat(job.times().nextAfter(89_999)).isEqualTo(90_000);
-        assertThat(job.times().nextAfter(90_000)).isEqualTo(180_000);
+        assertThat(job.nextAfter(89_999)).isEqualTo(90_000);
+        assertThat(job.nextAfter(90_000)).isEqualTo(180_000);
         assertThatThrownBy(() -> JobSpec.of("report", Duration.ofMillis(999))).hasMessageContaining("period");
     }
 }

@@ -1,4 +1,4 @@
-package dev.baton.recipes.internal.statemachine;
+package dev.baton.recipes.scheduler;
 
 import java.time.Instant;
 import java.time.LocalDate;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * a time that exists twice counts once. If the hour is {@code *}, neither rule applies, and the intervals stay the
  * same.
  */
-public final class Cron {
+final class Cron {
     private static final List<String> MONTHS =
             List.of("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC");
     private static final List<String> DAYS = List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
@@ -45,7 +45,7 @@ public final class Cron {
      *
      * @throws IllegalArgumentException if it is not valid; the message names the wrong field
      */
-    public Cron(String text, ZoneId zone) {
+    Cron(String text, ZoneId zone) {
         String[] fields = text.strip().split("\\s+", -1);
         if (fields.length != 5 && fields.length != 6) {
             throw new IllegalArgumentException("cron expression '" + text + "' has " + fields.length
@@ -100,7 +100,7 @@ public final class Cron {
     }
 
     /** Returns the first time after another one, both in milliseconds since the epoch, or {@link Long#MAX_VALUE}. */
-    public long nextAfter(long millis) {
+    long nextAfter(long millis) {
         Instant after = Instant.ofEpochMilli(millis);
         ZoneOffset offset = zone.getOffset(after);
         LocalDateTime local = LocalDateTime.ofInstant(after, offset);

@@ -1,4 +1,4 @@
-package dev.baton.recipes.internal.statemachine;
+package dev.baton.recipes.group;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each member gets the same share, rounded down. The members that have the most partitions now get one more, until
  * all partitions have a member. A member keeps its partitions up to its share.
  */
-public final class StickyAssignment {
+final class StickyAssignment {
     private StickyAssignment() {}
 
     /**
@@ -25,7 +25,7 @@ public final class StickyAssignment {
      * @param partitions all partitions
      * @return the member for each partition; empty if there are no members
      */
-    public static SortedMap<String, String> divide(
+    static SortedMap<String, String> divide(
             SortedMap<String, String> before, SortedSet<String> members, SortedSet<String> partitions) {
         SortedMap<String, String> after = new TreeMap<>();
         if (members.isEmpty()) {

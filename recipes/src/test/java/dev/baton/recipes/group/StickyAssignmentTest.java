@@ -1,4 +1,4 @@
-package dev.baton.recipes.internal.statemachine;
+package dev.baton.recipes.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,12 +1,9 @@
-package dev.baton.recipes.internal.statemachine;
+package dev.baton.recipes.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.recipes.internal.statemachine.JobMachine.Act;
-import dev.baton.recipes.internal.statemachine.JobMachine.Misfire;
-import dev.baton.recipes.internal.statemachine.JobMachine.Outcome;
-import dev.baton.recipes.internal.statemachine.JobMachine.Output;
-import dev.baton.recipes.internal.statemachine.JobMachine.State;
+import dev.baton.recipes.scheduler.JobMachine.State;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -29,23 +26,19 @@ class JobMachineSimTest {
     /** A read can take long without a connection, and the application must not wait for it. */
     @Test
     void aJobThatOnlyReadsClosesAtOnce() {
-        JobMachine machine =
-                new JobMachine(after -> after + 1_000, new JobMachine.Rules(Misfire.RUN_ONCE, 0, 10), "instance");
-        List<JobMachine.Output> out = new ArrayList<>();
-        machine.tick(out);
-        machine.stop(out);
-        assertThat(out)
-                .extracting(JobMachine.Output::act)
-                .containsExactly(JobMachine.Act.LOOK, JobMachine.Act.FINISHED);
-        out.clear();
-        machine.failed(out);
-        machine.seen(null, 1, out);
-        assertThat(out).isEmpty();
+        Instance instance = new Fleet(0, MisfirePolicy.RUN_ONCE).instances.get(0);
+        instance.isClosed = true;
+        instance.machine.stop();
+        assertThat(instance.commands).containsExactly("read", "finished");
+        instance.commands.clear();
+        instance.machine.failed();
+        instance.machine.seen(null, 1);
+        assertThat(instance.commands).isEmpty();
     }
 
     @ParameterizedTest
-    @EnumSource(Misfire.class)
-    void eachTimeStartsOneRunOnAllInstancesTogether(Misfire misfire) {
+    @EnumSource(MisfirePolicy.class)
+    void eachTimeStartsOneRunOnAllInstancesTogether(MisfirePolicy misfire) {
         int begun = 0;
         int abandoned = 0;
         int missed = 0;
@@ -64,31 +57,37 @@ class JobMachineSimTest {
         assertThat(refused)
                 .as("rejected writes of instances that have lost their lock")
                 .isPositive();
-        assertThat(missed > 0).isEqualTo(misfire == Misfire.SKIP);
+        assertThat(missed > 0).isEqualTo(misfire == MisfirePolicy.SKIP);
+    }
+
+    /** A request on its way to the ensemble. */
+    private interface Request {
+        void serve(boolean faults);
     }
 
     private static final class Instance {
         final String name;
         final long skew;
         JobMachine machine;
-        final Deque<Output> requests = new ArrayDeque<>();
+        final List<String> commands = new ArrayList<>();
+        final Deque<Request> requests = new ArrayDeque<>();
         final Deque<Runnable> answers = new ArrayDeque<>();
-        final List<JobMachine.Run> working = new ArrayList<>();
+        final List<JobRun> working = new ArrayList<>();
         long wakeAt = Long.MAX_VALUE;
         long token;
         int version;
+        boolean isClosed;
 
-        Instance(String name, long skew, JobMachine machine) {
+        Instance(String name, long skew) {
             this.name = name;
             this.skew = skew;
-            this.machine = machine;
         }
     }
 
     private static final class Fleet {
         final Random random;
         final long seed;
-        final Misfire misfire;
+        final MisfirePolicy misfire;
         final List<Instance> instances = new ArrayList<>();
         final List<Long> begun = new ArrayList<>();
         long now = 1_000_000;
@@ -104,41 +103,76 @@ class JobMachineSimTest {
         int missed;
         int refused;
 
-        Fleet(long seed, Misfire misfire) {
+        Fleet(long seed, MisfirePolicy misfire) {
             this.seed = seed;
             this.random = new Random(seed);
             this.misfire = misfire;
             for (int i = 0; i < 3; i++) {
-                Instance instance = new Instance("i" + i, random.nextInt(4_000) - 2_000, newJob("i" + i));
+                Instance instance = new Instance("i" + i, random.nextInt(4_000) - 2_000);
                 instances.add(instance);
-                act(instance, instance.machine::tick);
+                start(instance);
             }
         }
 
-        private JobMachine newJob(String name) {
-            JobMachine.Rules rules = new JobMachine.Rules(misfire, 5_000, 20);
-            return new JobMachine(time -> (Math.floorDiv(time, EVERY) + 1) * EVERY, rules, name);
+        private void start(Instance instance) {
+            JobSpec spec = JobSpec.of("job", Duration.ofMillis(EVERY)).withMisfire(misfire);
+            instance.machine = new JobMachine(spec, 5_000, instance.name, new Driver(instance));
+            instance.machine.tick();
         }
 
-        interface Step {
-            void take(List<Output> out);
-        }
+        private final class Driver implements JobMachine.Commands {
+            private final Instance instance;
 
-        private void act(Instance instance, Step step) {
-            List<Output> out = new ArrayList<>();
-            step.take(out);
-            for (Output output : out) {
-                switch (output.act()) {
-                    case LOOK, LOCK, COMMIT -> instance.requests.add(output);
-                    case UNLOCK -> release(instance);
-                    case WAIT -> instance.wakeAt = now + output.millis();
-                    case BACK_OFF -> instance.wakeAt = now + 250;
-                    case RUN -> {
-                        require(instance.working.size() < 3, "works too much", output);
-                        instance.working.add(output.run());
-                    }
-                    case FINISHED -> throw new AssertionError("no instance is closed");
-                }
+            Driver(Instance instance) {
+                this.instance = instance;
+            }
+
+            @Override
+            public void read() {
+                instance.commands.add("read");
+                instance.requests.add(faults -> serveRead(instance, faults));
+            }
+
+            @Override
+            public void tryLock() {
+                instance.commands.add("tryLock");
+                instance.requests.add(faults -> serveLock(instance, faults));
+            }
+
+            @Override
+            public void write(State next) {
+                instance.commands.add("write");
+                instance.requests.add(faults -> commit(instance, instance.machine, next, faults));
+            }
+
+            @Override
+            public void runTask(JobRun run) {
+                instance.commands.add("runTask");
+                require(instance.working.size() < 3, "works too much", run);
+                instance.working.add(run);
+            }
+
+            @Override
+            public void unlock() {
+                instance.commands.add("unlock");
+                release(instance);
+            }
+
+            @Override
+            public void waitFor(long millis) {
+                instance.commands.add("waitFor");
+                instance.wakeAt = now + millis;
+            }
+
+            @Override
+            public void backOff() {
+                waitFor(250);
+            }
+
+            @Override
+            public void finished() {
+                instance.commands.add("finished");
+                require(instance.isClosed, "finishes although it is not closed", instance.name);
             }
         }
 
@@ -166,51 +200,50 @@ class JobMachineSimTest {
             if (!instance.answers.isEmpty()) {
                 instance.answers.poll().run();
             } else if (!instance.requests.isEmpty()) {
-                serve(instance, instance.requests.poll(), faults);
+                instance.requests.poll().serve(faults);
             } else if (!instance.working.isEmpty()) {
                 work(instance);
             } else if (instance.wakeAt <= now) {
                 instance.wakeAt = Long.MAX_VALUE;
-                act(instance, instance.machine::tick);
+                instance.machine.tick();
             } else {
                 return false;
             }
             return true;
         }
 
-        private void serve(Instance instance, Output output, boolean faults) {
+        private void serveRead(Instance instance, boolean faults) {
             JobMachine machine = instance.machine;
-            if (faults && random.nextInt(12) == 0 && output.act() != Act.COMMIT) {
+            if (faults && random.nextInt(12) == 0) {
                 answer(instance, machine, machine::failed);
                 return;
             }
-            switch (output.act()) {
-                case LOOK -> {
-                    State seen = state;
-                    int seenVersion = version;
-                    answer(instance, machine, out -> {
-                        instance.version = seenVersion;
-                        machine.seen(seen, now + instance.skew, out);
-                    });
-                }
-                case LOCK -> {
-                    if (holder == 0) {
-                        holder = ++zxid;
-                        instance.token = holder;
-                        long token = holder;
-                        answer(instance, machine, out -> machine.locked(token, out));
-                    } else {
-                        answer(instance, machine, machine::busy);
-                    }
-                }
-                default -> commit(instance, machine, output.state(), faults);
+            State seen = state;
+            int seenVersion = version;
+            answer(instance, machine, () -> {
+                instance.version = seenVersion;
+                machine.seen(seen, now + instance.skew);
+            });
+        }
+
+        private void serveLock(Instance instance, boolean faults) {
+            JobMachine machine = instance.machine;
+            if (faults && random.nextInt(12) == 0) {
+                answer(instance, machine, machine::failed);
+            } else if (holder == 0) {
+                holder = ++zxid;
+                instance.token = holder;
+                long token = holder;
+                answer(instance, machine, () -> machine.locked(token));
+            } else {
+                answer(instance, machine, machine::busy);
             }
         }
 
-        private void answer(Instance instance, JobMachine machine, Step step) {
+        private void answer(Instance instance, JobMachine machine, Runnable step) {
             instance.answers.add(() -> {
                 if (instance.machine == machine) {
-                    act(instance, step);
+                    step.run();
                 }
             });
         }
@@ -227,12 +260,12 @@ class JobMachineSimTest {
                 version++;
             }
             boolean known = arrives && fits && answered;
-            answer(instance, machine, out -> {
+            answer(instance, machine, () -> {
                 if (known) {
                     instance.version++;
-                    machine.committed(out);
+                    machine.committed();
                 } else {
-                    machine.uncertain(out);
+                    machine.uncertain();
                 }
             });
         }
@@ -242,24 +275,24 @@ class JobMachineSimTest {
                 return;
             }
             if (!next.history().isEmpty() && !next.history().equals(state.history())) {
-                JobMachine.Run last = next.history().get(0);
-                if (last.outcome() == Outcome.ABANDONED) {
+                JobRun last = next.history().get(0);
+                if (last.outcome() == JobOutcome.ABANDONED) {
                     abandoned++;
                 }
-                missed += last.outcome() == Outcome.MISSED ? 1 : 0;
+                missed += last.outcome() == JobOutcome.MISSED ? 1 : 0;
             }
-            JobMachine.Run run = next.running();
+            JobRun run = next.running();
             if (run == null) {
                 return;
             }
-            long due = run.dueMillis();
+            long due = run.due().toEpochMilli();
             require(run.fencingToken() == holder, "begun without the lock", run);
             require(due <= now + instance.skew, "too early", run);
             require(!begun.contains(due), "begun twice", run);
             if (!begun.isEmpty()) {
                 long last = begun.get(begun.size() - 1);
                 require(due > last, "out of order", run);
-                if (misfire == Misfire.RUN_ALL) {
+                if (misfire == MisfirePolicy.RUN_ALL) {
                     require(due == last + EVERY, "left out since " + last, run);
                 }
             }
@@ -268,7 +301,7 @@ class JobMachineSimTest {
 
         /** Lets a task write with its fencing token, and sometimes ends it. */
         private void work(Instance instance) {
-            JobMachine.Run run = instance.working.get(0);
+            JobRun run = instance.working.get(0);
             if (run.fencingToken() < newest) {
                 refused++;
                 require(holder != run.fencingToken(), "refused although it holds", run);
@@ -276,8 +309,8 @@ class JobMachineSimTest {
             newest = Math.max(newest, run.fencingToken());
             if (random.nextInt(3) == 0) {
                 instance.working.remove(0);
-                Outcome outcome = random.nextBoolean() ? Outcome.DONE : Outcome.FAILED;
-                act(instance, out -> instance.machine.ran(outcome, "", now + instance.skew, out));
+                JobOutcome outcome = random.nextBoolean() ? JobOutcome.DONE : JobOutcome.FAILED;
+                instance.machine.ran(outcome, "", now + instance.skew);
             }
         }
 
@@ -296,8 +329,7 @@ class JobMachineSimTest {
                 instance.answers.clear();
                 instance.working.clear();
                 instance.wakeAt = Long.MAX_VALUE;
-                instance.machine = newJob(instance.name);
-                act(instance, instance.machine::tick);
+                start(instance);
             }
         }
 

@@ -1,9 +1,7 @@
-package dev.baton.recipes.internal.statemachine;
+package dev.baton.recipes.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.recipes.internal.statemachine.ElectionMachine.Input;
-import dev.baton.recipes.internal.statemachine.ElectionMachine.Output;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -11,9 +9,103 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ElectionMachineTest {
-    private final ElectionMachine machine = new ElectionMachine();
+    /** The events of the machine as values, so that a test can enumerate their orders. */
+    private enum Input {
+        START,
+        STOP,
+        HEALTHY,
+        UNHEALTHY,
+        RESIGN,
+        COOLED_DOWN,
+        ADMITTED,
+        REVOCATION_REQUESTED,
+        LOST,
+        FINISHED,
+        REFUSED,
+        PAUSE_OVER
+    }
+
+    private enum Output {
+        CONTEND,
+        ANNOUNCE,
+        END,
+        WITHDRAW,
+        PAUSE
+    }
+
+    /** A machine whose commands go into a list. */
+    private static final class Recorder implements ElectionMachine.Commands {
+        private final ElectionMachine machine = new ElectionMachine(this);
+        private final List<Output> out = new ArrayList<>();
+        private final List<EndReason> reasons = new ArrayList<>();
+
+        List<Output> tell(Input input) {
+            out.clear();
+            switch (input) {
+                case START -> machine.start();
+                case STOP -> machine.stop(EndReason.CLOSED);
+                case HEALTHY -> machine.healthChecked(true);
+                case UNHEALTHY -> machine.healthChecked(false);
+                case RESIGN -> machine.resign(EndReason.RESIGNED);
+                case COOLED_DOWN -> machine.cooledDown();
+                case ADMITTED -> machine.admitted();
+                case REVOCATION_REQUESTED -> machine.revocationRequested();
+                case LOST -> machine.lost(EndReason.SESSION_LOST);
+                case FINISHED -> machine.finished();
+                case REFUSED -> machine.refused();
+                case PAUSE_OVER -> machine.pauseOver();
+            }
+            return List.copyOf(out);
+        }
+
+        @Override
+        public void contend() {
+            out.add(Output.CONTEND);
+        }
+
+        @Override
+        public void announce() {
+            out.add(Output.ANNOUNCE);
+        }
+
+        @Override
+        public void withdraw() {
+            out.add(Output.WITHDRAW);
+        }
+
+        @Override
+        public void pause() {
+            out.add(Output.PAUSE);
+        }
+
+        @Override
+        public void end(EndReason reason) {
+            out.add(Output.END);
+            reasons.add(reason);
+        }
+    }
+
+    private final Recorder recorder = new Recorder();
+    private final ElectionMachine machine = recorder.machine;
+
+    @ParameterizedTest
+    @CsvSource({
+        "STOP, CLOSED",
+        "UNHEALTHY, UNHEALTHY",
+        "RESIGN, RESIGNED",
+        "REVOCATION_REQUESTED, PREEMPTED",
+        "LOST, SESSION_LOST"
+    })
+    void namesWhyALeadershipEnds(Input input, EndReason reason) {
+        tell(Input.START);
+        tell(Input.ADMITTED);
+        tell(input);
+        assertThat(recorder.reasons).containsExactly(reason);
+    }
 
     @Test
     void leadsUntilItIsStopped() {
@@ -81,9 +173,7 @@ class ElectionMachineTest {
     }
 
     private List<Output> tell(Input input) {
-        List<Output> out = new ArrayList<>();
-        machine.step(input, out);
-        return out;
+        return recorder.tell(input);
     }
 
     /**
@@ -114,7 +204,8 @@ class ElectionMachineTest {
 
     /** A participant, and the state of its driver. */
     private static final class World {
-        private final ElectionMachine machine = new ElectionMachine();
+        private final Recorder recorder = new Recorder();
+        private final ElectionMachine machine = recorder.machine;
         private final List<Input> history = new ArrayList<>();
         private boolean attempt;
         private boolean admitted;
@@ -165,9 +256,7 @@ class ElectionMachineTest {
                     // the driver has no state for this
                 }
             }
-            List<Output> out = new ArrayList<>();
-            machine.step(input, out);
-            out.forEach(this::execute);
+            recorder.tell(input).forEach(this::execute);
             assertThat(machine.isLeading()).as("%s", history).isEqualTo(announced);
         }
 

@@ -1,8 +1,8 @@
-package dev.baton.recipes.internal.statemachine;
+package dev.baton.recipes.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.recipes.internal.statemachine.RolloutMachine.Act;
+import dev.baton.recipes.config.RolloutRecorder.Act;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -23,10 +23,11 @@ class RolloutMachineTest {
             boolean emptySuffices = random.nextBoolean();
             int[] percents = {random.nextInt(8) == 0 ? 0 : 10, 50, 100};
             double enough = random.nextInt(11) / 10.0;
-            RolloutMachine machine = new RolloutMachine(percents.length, enough, emptySuffices);
-            TreeMap<Integer, Boolean> answers = new TreeMap<>();
             List<Act> acts = new ArrayList<>();
-            machine.start(acts);
+            RolloutMachine machine =
+                    new RolloutMachine(percents.length, enough, emptySuffices, new RolloutRecorder(acts));
+            TreeMap<Integer, Boolean> answers = new TreeMap<>();
+            machine.start();
             assertThat(acts).containsExactly(Act.STAGE);
             for (int move = 0; move < 300 && !machine.isOver(); move++) {
                 int step = machine.step();
@@ -36,7 +37,7 @@ class RolloutMachineTest {
                     case 0 -> machine.staged();
                     case 1 -> {
                         if (move > 250) {
-                            machine.failed(acts);
+                            machine.failed();
                         }
                     }
                     default ->
@@ -52,7 +53,7 @@ class RolloutMachineTest {
                         .filter(one -> !answers.getOrDefault(one, true))
                         .count();
                 if (acts.isEmpty()) {
-                    machine.counted(audience.size(), applied, failed, acts);
+                    machine.counted(audience.size(), applied, failed);
                     if (failed > 0) {
                         assertThat(acts).isSubsetOf(Act.ROLL_BACK);
                     }
@@ -69,8 +70,8 @@ class RolloutMachineTest {
             }
             acts.clear();
             if (machine.isOver()) {
-                machine.counted(10, 10, 0, acts);
-                machine.failed(acts);
+                machine.counted(10, 10, 0);
+                machine.failed();
                 assertThat(acts).as("no action follows the last one").isEmpty();
             }
             promoted += machine.isOver() && machine.step() == 2 ? 1 : 0;
@@ -84,7 +85,7 @@ class RolloutMachineTest {
     private static List<Integer> audience(int percent) {
         List<Integer> audience = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            if (RolloutMachine.placeOf("/config", "instance-" + i) < percent * 100) {
+            if (Audience.placeOf("/config", "instance-" + i) < percent * 100) {
                 audience.add(i);
             }
         }
@@ -96,10 +97,10 @@ class RolloutMachineTest {
         int[] tenths = new int[10];
         int same = 0;
         for (int i = 0; i < 10_000; i++) {
-            int place = RolloutMachine.placeOf("/config/shop", "pod-" + i);
-            assertThat(place).isBetween(0, 9_999).isEqualTo(RolloutMachine.placeOf("/config/shop", "pod-" + i));
+            int place = Audience.placeOf("/config/shop", "pod-" + i);
+            assertThat(place).isBetween(0, 9_999).isEqualTo(Audience.placeOf("/config/shop", "pod-" + i));
             tenths[place / 1_000]++;
-            same += place / 1_000 == RolloutMachine.placeOf("/config/mail", "pod-" + i) / 1_000 ? 1 : 0;
+            same += place / 1_000 == Audience.placeOf("/config/mail", "pod-" + i) / 1_000 ? 1 : 0;
         }
         for (int tenth : tenths) {
             assertThat(tenth).isBetween(850, 1_150);

@@ -1,4 +1,4 @@
-package dev.baton.recipes.internal.statemachine;
+package dev.baton.recipes.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

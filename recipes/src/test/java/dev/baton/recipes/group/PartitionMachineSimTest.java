@@ -1,10 +1,7 @@
-package dev.baton.recipes.internal.statemachine;
+package dev.baton.recipes.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.recipes.internal.statemachine.PartitionMachine.Act;
-import dev.baton.recipes.internal.statemachine.PartitionMachine.Input;
-import dev.baton.recipes.internal.statemachine.PartitionMachine.Output;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -46,6 +43,8 @@ class PartitionMachineSimTest {
 
     private record Waiter(Member member, int ticket) {}
 
+    private record Work(String partition, int ticket, long fencingToken) {}
+
     private static final class Resource {
         final Deque<Waiter> queue = new ArrayDeque<>();
         long newest;
@@ -53,10 +52,11 @@ class PartitionMachineSimTest {
 
     private static final class Member {
         final String name;
-        final PartitionMachine machine = new PartitionMachine();
+        PartitionMachine machine;
         final Deque<Runnable> inbox = new ArrayDeque<>();
-        final SortedMap<String, Output> working = new TreeMap<>();
-        final SortedMap<String, Output> ending = new TreeMap<>();
+        final SortedMap<String, Work> working = new TreeMap<>();
+        final SortedMap<String, Work> ending = new TreeMap<>();
+        final SortedMap<Integer, Long> tokens = new TreeMap<>();
         boolean there = true;
 
         /** The tickets of claims that the machine must drop at some time. */
@@ -87,7 +87,9 @@ class PartitionMachineSimTest {
                 resources.put("p" + i, new Resource());
             }
             for (int i = 0; i < 3; i++) {
-                members.add(new Member("m" + i));
+                Member member = new Member("m" + i);
+                member.machine = new PartitionMachine(new Driver(member));
+                members.add(member);
             }
             divide();
         }
@@ -100,44 +102,44 @@ class PartitionMachineSimTest {
                 SortedSet<String> mine = new TreeSet<>(partitions);
                 SortedMap<String, String> now = assignment;
                 mine.removeIf(partition -> !member.name.equals(now.get(partition)));
-                member.inbox.add(() -> act(member, out -> member.machine.assign(mine, out)));
+                member.inbox.add(() -> member.machine.assign(mine));
             }
         }
 
-        interface Step {
-            void take(List<Output> out);
-        }
+        private final class Driver implements PartitionMachine.Commands {
+            private final Member member;
 
-        void act(Member member, Step step) {
-            List<Output> out = new ArrayList<>();
-            step.take(out);
-            for (Output output : out) {
-                execute(member, output);
+            Driver(Member member) {
+                this.member = member;
             }
-        }
 
-        private void execute(Member member, Output output) {
-            Resource resource = resources.get(output.partition());
-            switch (output.act()) {
-                case CLAIM -> {
-                    member.claims.add(output.ticket());
-                    resource.queue.add(new Waiter(member, output.ticket()));
-                    grant(resource, output.partition());
-                }
-                case DROP -> {
-                    member.claims.remove(output.ticket());
-                    leave(resource, output.partition(), member, output.ticket());
-                }
-                case BEGIN -> {
-                    require(!member.working.containsKey(output.partition()), "works twice", output);
-                    require(!member.ending.containsKey(output.partition()), "begins before it has ended", output);
-                    member.working.put(output.partition(), output);
-                    handOvers++;
-                }
-                case END, ABORT -> {
-                    require(member.working.remove(output.partition()) != null, "ends what was not begun", output);
-                    member.ending.put(output.partition(), output);
-                }
+            @Override
+            public void claim(String partition, int ticket) {
+                member.claims.add(ticket);
+                resources.get(partition).queue.add(new Waiter(member, ticket));
+                grant(resources.get(partition), partition);
+            }
+
+            @Override
+            public void drop(String partition, int ticket) {
+                member.claims.remove(ticket);
+                leave(resources.get(partition), partition, member, ticket);
+            }
+
+            @Override
+            public void begin(String partition, int ticket) {
+                Work work = new Work(partition, ticket, member.tokens.get(ticket));
+                require(!member.working.containsKey(partition), "works twice", work);
+                require(!member.ending.containsKey(partition), "begins before it has ended", work);
+                member.working.put(partition, work);
+                handOvers++;
+            }
+
+            @Override
+            public void end(String partition, int ticket, boolean lost) {
+                Work work = new Work(partition, ticket, member.tokens.get(ticket));
+                require(member.working.remove(partition) != null, "ends what was not begun", work);
+                member.ending.put(partition, work);
             }
         }
 
@@ -157,14 +159,8 @@ class PartitionMachineSimTest {
             Waiter head = resource.queue.peek();
             if (head != null && !head.equals(granted.get(partition))) {
                 granted.put(partition, head);
-                long token = ++zxid;
-                head.member()
-                        .inbox
-                        .add(() -> act(
-                                head.member(),
-                                out -> head.member()
-                                        .machine
-                                        .step(Input.GRANTED, partition, head.ticket(), token, out)));
+                head.member().tokens.put(head.ticket(), ++zxid);
+                head.member().inbox.add(() -> head.member().machine.granted(partition, head.ticket()));
             }
         }
 
@@ -198,13 +194,14 @@ class PartitionMachineSimTest {
                     if (waiter.member() == member) {
                         boolean held = waiter.equals(granted.get(entry.getKey()));
                         leave(entry.getValue(), entry.getKey(), member, waiter.ticket());
-                        Input input = held ? Input.LOST : Input.REFUSED;
                         losses += held ? 1 : 0;
                         member.inbox.add(() -> {
-                            if (!held) {
+                            if (held) {
+                                member.machine.lost(entry.getKey(), waiter.ticket());
+                            } else {
                                 member.claims.remove(waiter.ticket());
+                                member.machine.refused(entry.getKey(), waiter.ticket());
                             }
-                            act(member, out -> member.machine.step(input, entry.getKey(), waiter.ticket(), 0, out));
                         });
                     }
                 }
@@ -214,22 +211,22 @@ class PartitionMachineSimTest {
         private void endSomething(Member member) {
             if (!member.ending.isEmpty()) {
                 String partition = member.ending.firstKey();
-                Output output = member.ending.remove(partition);
-                act(member, out -> member.machine.step(Input.ENDED, partition, output.ticket(), 0, out));
+                Work work = member.ending.remove(partition);
+                member.machine.ended(partition, work.ticket());
             }
         }
 
         private void writeAll(Member member) {
-            for (var work : List.of(member.working, member.ending)) {
-                work.forEach((partition, output) -> {
+            for (var works : List.of(member.working, member.ending)) {
+                works.forEach((partition, work) -> {
                     Resource resource = resources.get(partition);
-                    if (output.fencingToken() < resource.newest) {
+                    if (work.fencingToken() < resource.newest) {
                         refusedWrites++;
                         Waiter holder = granted.get(partition);
-                        boolean holds = holder != null && holder.equals(new Waiter(member, output.ticket()));
-                        require(!holds, "refused although it holds", output);
+                        boolean holds = holder != null && holder.equals(new Waiter(member, work.ticket()));
+                        require(!holds, "refused although it holds", work);
                     } else {
-                        resource.newest = output.fencingToken();
+                        resource.newest = work.fencingToken();
                     }
                 });
             }
@@ -252,13 +249,13 @@ class PartitionMachineSimTest {
                 SortedSet<String> mine = new TreeSet<>(partitions);
                 mine.removeIf(partition -> !member.name.equals(assignment.get(partition)));
                 require(member.working.keySet().equals(mine), "works on " + member.working + " and not " + mine, null);
-                member.working.forEach((partition, output) -> {
+                member.working.forEach((partition, work) -> {
                     Waiter holder = granted.get(partition);
                     require(
-                            holder != null && holder.equals(new Waiter(member, output.ticket())),
+                            holder != null && holder.equals(new Waiter(member, work.ticket())),
                             "works without a claim",
-                            output);
-                    require(output.fencingToken() >= resources.get(partition).newest, "old token", output);
+                            work);
+                    require(work.fencingToken() >= resources.get(partition).newest, "old token", work);
                 });
                 require(order(member), "order", null);
                 require(
@@ -272,10 +269,9 @@ class PartitionMachineSimTest {
             return member.ending.isEmpty() && member.machine.isIdle() == member.working.isEmpty();
         }
 
-        private void require(boolean condition, String what, Output output) {
+        private void require(boolean condition, String what, Work work) {
             if (!condition) {
-                throw new AssertionError(
-                        "seed " + seed + ": " + what + " " + output + "; acts " + List.of(Act.values()));
+                throw new AssertionError("seed " + seed + ": " + what + " " + work);
             }
         }
     }

@@ -1,6 +1,4 @@
-package dev.baton.recipes.internal.statemachine;
-
-import java.util.List;
+package dev.baton.recipes.config;
 
 /**
  * Decides about the steps of a roll-out. Each step shows a version to more instances, after enough instances of the
@@ -11,19 +9,22 @@ import java.util.List;
  *      \----------- a failed instance, timeout, ended by another client ---> ROLL_BACK
  * </pre>
  *
- * <p>Pure; takes one input at a time. {@link Act#PROMOTE} or {@link Act#ROLL_BACK} is the last action.
+ * <p>Pure; takes one event at a time. {@link Commands#promote} or {@link Commands#rollBack} is the last command.
  */
-public final class RolloutMachine {
-    /** An action. */
-    public enum Act {
-        /** Show the version to the audience of {@link RolloutMachine#step()}. {@link RolloutMachine#staged} follows. */
-        STAGE,
-        /** Make the version active for all instances. */
-        PROMOTE,
-        /** Show the version to no instance. */
-        ROLL_BACK
+final class RolloutMachine {
+    /** The requests of the machine. */
+    interface Commands {
+        /** Shows the version to the audience of a step. {@link RolloutMachine#staged} follows. */
+        void stage(int step);
+
+        /** Makes the version active for all instances. */
+        void promote();
+
+        /** Shows the version to no instance. */
+        void rollBack();
     }
 
+    private final Commands commands;
     private final int steps;
     private final double appliedFraction;
     private final boolean emptyAudienceAllowed;
@@ -38,31 +39,32 @@ public final class RolloutMachine {
      * @param appliedFraction the fraction of an audience that must have applied the version, 0 to 1
      * @param emptyAudienceAllowed whether a step succeeds if its audience is empty
      */
-    public RolloutMachine(int steps, double appliedFraction, boolean emptyAudienceAllowed) {
+    RolloutMachine(int steps, double appliedFraction, boolean emptyAudienceAllowed, Commands commands) {
+        this.commands = commands;
         this.steps = steps;
         this.appliedFraction = appliedFraction;
         this.emptyAudienceAllowed = emptyAudienceAllowed;
     }
 
     /** Returns the number of the current step, from 0. */
-    public int step() {
+    int step() {
         return step;
     }
 
-    /** Returns whether the last action was decided. */
-    public boolean isOver() {
+    /** Returns whether the last command was decided. */
+    boolean isOver() {
         return over;
     }
 
     /** Starts the first step. */
-    public void start(List<Act> out) {
+    void start() {
         if (step < 0 && !over) {
-            next(out);
+            next();
         }
     }
 
     /** Reports that the audience of the current step can see the version. */
-    public void staged() {
+    void staged() {
         staged = true;
     }
 
@@ -73,51 +75,33 @@ public final class RolloutMachine {
      * @param applied the number of instances that are present and have applied the version
      * @param failed the number of instances that have failed to apply it
      */
-    public void counted(int audience, int applied, int failed, List<Act> out) {
+    void counted(int audience, int applied, int failed) {
         if (over || !staged) {
             return;
         }
         if (failed > 0) {
-            end(Act.ROLL_BACK, out);
+            failed();
         } else if (audience == 0 ? emptyAudienceAllowed : applied >= Math.ceil(appliedFraction * audience - 1e-9)) {
-            next(out);
+            next();
         }
     }
 
     /** Reports that the current step has taken too long or is impossible. */
-    public void failed(List<Act> out) {
+    void failed() {
         if (!over) {
-            end(Act.ROLL_BACK, out);
+            over = true;
+            commands.rollBack();
         }
     }
 
-    private void next(List<Act> out) {
+    private void next() {
         if (step + 1 == steps) {
-            end(Act.PROMOTE, out);
+            over = true;
+            commands.promote();
         } else {
             step++;
             staged = false;
-            out.add(Act.STAGE);
+            commands.stage(step);
         }
-    }
-
-    private void end(Act act, List<Act> out) {
-        over = true;
-        out.add(act);
-    }
-
-    /**
-     * Returns the place of an instance, 0 to 9,999. It is always the same for a key and an instance, and all places are
-     * equally likely. An instance belongs to the first {@code n} ten-thousandths if its place is below {@code n}.
-     */
-    public static int placeOf(String key, String instance) {
-        long hash = 0xcbf29ce484222325L;
-        String text = key + "\n" + instance;
-        for (int i = 0; i < text.length(); i++) {
-            hash = (hash ^ text.charAt(i)) * 0x100000001b3L;
-        }
-        hash = (hash ^ (hash >>> 33)) * 0xff51afd7ed558ccdL;
-        hash = (hash ^ (hash >>> 33)) * 0xc4ceb9fe1a85ec53L;
-        return (int) Long.remainderUnsigned(hash ^ (hash >>> 33), 10_000);
     }
 }

@@ -1,0 +1,144 @@
+package dev.baton.recipes.group;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Decides for one member what to do with its partitions. The member claims each assigned partition, starts the work
+ * when it holds the claim, and releases the claim after the work has ended.
+ *
+ * <pre>
+ *   idle --assigned--> CLAIMING --granted--> WORKING --lost, or not assigned--> ENDING --ended--> released, idle
+ *     ^                   |
+ *     +-------------------+ refused, or not assigned
+ * </pre>
+ *
+ * <p>Only one member can hold a claim. So the next member starts after this one has released the claim or its session
+ * has ended, and it gets a larger fencing token. A member never works twice on a partition at the same time, even after
+ * a loss. Pure; takes one event at a time.
+ */
+final class PartitionMachine {
+    /**
+     * The requests of the machine. A ticket names one claim. The driver reports each result later, never during the
+     * call.
+     */
+    interface Commands {
+        /**
+         * Claims a partition. {@link PartitionMachine#granted} or {@link PartitionMachine#refused} follows, unless the
+         * machine drops the claim.
+         */
+        void claim(String partition, int ticket);
+
+        /** Cancels or releases a claim. The machine does this once for each claim that has not failed. */
+        void drop(String partition, int ticket);
+
+        /** Starts the work on a partition. */
+        void begin(String partition, int ticket);
+
+        /**
+         * Ends the work on a partition. {@link PartitionMachine#ended} follows.
+         *
+         * @param lost whether the member has lost the claim
+         */
+        void end(String partition, int ticket, boolean lost);
+    }
+
+    private enum State {
+        CLAIMING,
+        WORKING,
+        ENDING
+    }
+
+    private record Entry(State state, int ticket) {}
+
+    private final Commands commands;
+    private final SortedMap<String, Entry> entries = new TreeMap<>();
+    private SortedSet<String> assigned = new TreeSet<>();
+    private int lastTicket;
+
+    PartitionMachine(Commands commands) {
+        this.commands = commands;
+    }
+
+    /** Takes a new assignment: the partitions of this member. */
+    void assign(SortedSet<String> partitions) {
+        assigned = new TreeSet<>(partitions);
+        for (String partition : List.copyOf(entries.keySet())) {
+            settle(partition);
+        }
+        for (String partition : assigned) {
+            settle(partition);
+        }
+    }
+
+    /** Reports that the member holds a claim. If the ticket is outdated, the machine drops the claim. */
+    void granted(String partition, int ticket) {
+        if (isIn(State.CLAIMING, partition, ticket)) {
+            entries.put(partition, new Entry(State.WORKING, ticket));
+            commands.begin(partition, ticket);
+        } else {
+            commands.drop(partition, ticket);
+        }
+    }
+
+    /** Reports that a claim has failed. */
+    void refused(String partition, int ticket) {
+        if (isIn(State.CLAIMING, partition, ticket)) {
+            entries.remove(partition);
+            settle(partition);
+        }
+    }
+
+    /** Reports that the member has lost a claim. */
+    void lost(String partition, int ticket) {
+        if (isIn(State.WORKING, partition, ticket)) {
+            entries.put(partition, new Entry(State.ENDING, ticket));
+            commands.end(partition, ticket, true);
+        }
+    }
+
+    /** Reports that the work on a partition has ended. */
+    void ended(String partition, int ticket) {
+        if (isIn(State.ENDING, partition, ticket)) {
+            entries.remove(partition);
+            commands.drop(partition, ticket);
+            settle(partition);
+        }
+    }
+
+    private boolean isIn(State state, String partition, int ticket) {
+        return new Entry(state, ticket).equals(entries.get(partition));
+    }
+
+    /** Claims or releases a partition if the assignment requires that. */
+    private void settle(String partition) {
+        Entry entry = entries.get(partition);
+        boolean wanted = assigned.contains(partition);
+        if (entry == null) {
+            if (wanted) {
+                int ticket = ++lastTicket;
+                entries.put(partition, new Entry(State.CLAIMING, ticket));
+                commands.claim(partition, ticket);
+            }
+        } else if (!wanted && entry.state() == State.CLAIMING) {
+            entries.remove(partition);
+            commands.drop(partition, entry.ticket());
+        } else if (!wanted && entry.state() == State.WORKING) {
+            entries.put(partition, new Entry(State.ENDING, entry.ticket()));
+            commands.end(partition, entry.ticket(), false);
+        }
+    }
+
+    /** Returns whether the member neither claims nor holds a partition. */
+    boolean isIdle() {
+        return entries.isEmpty();
+    }
+
+    @Override
+    public String toString() {
+        return "PartitionMachine[" + entries + " assigned=" + assigned + "]";
+    }
+}

@@ -1,0 +1,27 @@
+package dev.baton.recipes.config;
+
+import java.util.List;
+
+/** Adds each command of a {@link RolloutMachine} to a list. */
+record RolloutRecorder(List<Act> acts) implements RolloutMachine.Commands {
+    enum Act {
+        STAGE,
+        PROMOTE,
+        ROLL_BACK
+    }
+
+    @Override
+    public void stage(int step) {
+        acts.add(Act.STAGE);
+    }
+
+    @Override
+    public void promote() {
+        acts.add(Act.PROMOTE);
+    }
+
+    @Override
+    public void rollBack() {
+        acts.add(Act.ROLL_BACK);
+    }
+}
