@@ -130,11 +130,18 @@ public final class DistributedCountDownLatch {
     }
 
     private long countOf(NodeSnapshot snapshot, String operation) {
-        if (snapshot.bytes().length == 0) {
+        byte[] data = snapshot.bytes();
+        if (data.length == 0) {
             return initialCount.orElseThrow(
                     () -> new CountNotSetException(RecipeUtils.context(operation, updater.path(), client())));
         }
-        return decode(snapshot);
+        if (data.length != Long.BYTES) {
+            throw new MalformedValueException(
+                    RecipeUtils.context(operation, updater.path(), client()),
+                    "a latch has " + Long.BYTES + " bytes, not " + data.length,
+                    null);
+        }
+        return ByteBuffer.wrap(data).getLong();
     }
 
     /**
@@ -178,17 +185,6 @@ public final class DistributedCountDownLatch {
         }
         return snapshot.bytes().length == Long.BYTES
                 && ByteBuffer.wrap(snapshot.bytes()).getLong() <= 0;
-    }
-
-    private long decode(NodeSnapshot snapshot) {
-        byte[] data = snapshot.bytes();
-        if (data.length != Long.BYTES) {
-            throw new MalformedValueException(
-                    RecipeUtils.context("count down", updater.path(), client()),
-                    "a latch has " + Long.BYTES + " bytes, not " + data.length,
-                    null);
-        }
-        return ByteBuffer.wrap(data).getLong();
     }
 
     private static byte[] encode(long count) {

@@ -138,109 +138,114 @@ public final class DistributedCyclicBarrier {
     /** Does the same as {@link #await} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<Long> awaitAsync(Duration timeout) {
-        long deadline = System.nanoTime() + RecipeTimer.boundedNanos(RecipeUtils.positive(timeout));
-        String id = UUID.randomUUID().toString();
-        CompletableFuture<Long> result = new CompletableFuture<>();
-        long[] phase = new long[1];
-        NodeUpdate.Change arrival = new NodeUpdate.Change() {
-            @Override
-            public byte[] apply(NodeSnapshot snapshot) {
+        Arrival arrival = new Arrival(RecipeUtils.positive(timeout));
+        arrival.store();
+        return callbacks.result(arrival.result);
+    }
+
+    /** One call of {@link #await}: stores the arrival, waits for the end of its phase, and removes it after a timeout. */
+    private final class Arrival implements NodeUpdate.Change {
+        private final String id = UUID.randomUUID().toString();
+        private final CompletableFuture<Long> result = new CompletableFuture<>();
+        private final Duration timeout;
+
+        /** The phase in which the client last tried to arrive. */
+        private volatile long phase;
+
+        /** Whether the client knows that the ensemble has stored the arrival, and has not tried to remove it. */
+        private volatile boolean certain;
+
+        Arrival(Duration timeout) {
+            this.timeout = timeout;
+        }
+
+        @Override
+        public byte[] apply(NodeSnapshot snapshot) {
+            State state = State.of(snapshot);
+            phase = state.phase();
+            return state.with(id, parties).bytes();
+        }
+
+        @Override
+        public @Nullable Boolean isMadeIn(NodeSnapshot later) {
+            return State.of(later).wasCounted(id, phase);
+        }
+
+        void store() {
+            long deadline = System.nanoTime() + RecipeTimer.boundedNanos(timeout);
+            NodeUpdate.runAsync(client, "arrive", path, this, NodeUpdate.WriteIdentity.DISTINCT, timeout)
+                    .whenComplete((settled, error) -> {
+                        Throwable cause = error == null ? null : RecipeUtils.unwrapped(error);
+                        if (cause instanceof OutcomeUnknownException) {
+                            remove(false);
+                        } else if (cause instanceof DeadlineExceededException) {
+                            timeOut("this client could not arrive");
+                        } else if (cause != null) {
+                            result.completeExceptionally(cause);
+                        } else {
+                            awaitEnd(Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
+                        }
+                    });
+        }
+
+        private void awaitEnd(Duration left) {
+            var phaseEnd = NodeWatch.awaitAsync(
+                    client, path, snapshot -> State.of(snapshot).phase() > phase, false);
+            // When the client begins to remove the arrival, the phase can end without it.
+            AtomicBoolean decided = new AtomicBoolean();
+            phaseEnd.whenComplete((open, error) -> {
+                if (decided.compareAndSet(false, true)) {
+                    RecipeUtils.forward(phaseEnd.thenApply(ended -> phase), result);
+                }
+            });
+            Runnable leave = () -> {
+                if (decided.compareAndSet(false, true)) {
+                    phaseEnd.cancel(false);
+                    remove(true);
+                }
+            };
+            RecipeUtils.onTimeout(result, left, leave);
+            result.whenComplete((ended, error) -> leave.run());
+        }
+
+        /**
+         * Removes the arrival, unless the phase has ended with it.
+         *
+         * @param stored whether the client knows that the ensemble has stored the arrival
+         */
+        private void remove(boolean stored) {
+            certain = stored;
+            NodeUpdate.Change removal = snapshot -> {
                 State state = State.of(snapshot);
-                phase[0] = state.phase();
-                return state.with(id, parties).bytes();
-            }
+                if (!state.arrived().contains(id)) {
+                    // The client may still create the parents and then arrive late. An existing znode prevents that.
+                    return stored || snapshot.exists() ? null : state.bytes();
+                }
+                certain = false; // an attempt whose reply was lost can have succeeded
+                return state.without(id).bytes();
+            };
+            NodeUpdate.runAsync(client, "leave", path, removal, NodeUpdate.WriteIdentity.REPEATABLE, REMOVAL_TIMEOUT)
+                    .whenComplete((settled, error) -> {
+                        Boolean met = settled == null
+                                ? null
+                                : State.of(settled.after()).hasEndedWith(id, phase, certain);
+                        if (met != null && met) {
+                            result.complete(phase);
+                        } else if (met != null) {
+                            timeOut("not all parties have arrived");
+                        } else if (error != null && RecipeUtils.isFinal(RecipeUtils.unwrapped(error))) {
+                            result.completeExceptionally(RecipeUtils.unwrapped(error));
+                        } else {
+                            result.completeExceptionally(new OutcomeUnknownException(
+                                    RecipeUtils.context("await barrier", path, client),
+                                    "the client could not remove its arrival"));
+                        }
+                    });
+        }
 
-            @Override
-            public @Nullable Boolean isMadeIn(NodeSnapshot later) {
-                return State.of(later).wasCounted(id, phase[0]);
-            }
-        };
-        NodeUpdate.runAsync(client, "arrive", path, arrival, NodeUpdate.WriteIdentity.DISTINCT, timeout)
-                .whenComplete((settled, error) -> {
-                    Throwable cause = error == null ? null : RecipeUtils.unwrapped(error);
-                    if (cause instanceof OutcomeUnknownException) {
-                        removeArrival(id, phase[0], false, timeout, result);
-                    } else if (cause instanceof DeadlineExceededException) {
-                        result.completeExceptionally(timedOut(timeout, "this client could not arrive"));
-                    } else if (cause != null) {
-                        result.completeExceptionally(cause);
-                    } else {
-                        Duration left = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
-                        awaitEnd(id, phase[0], left, timeout, result);
-                    }
-                });
-        return callbacks.result(result);
-    }
-
-    private void awaitEnd(String id, long phase, Duration left, Duration timeout, CompletableFuture<Long> result) {
-        var phaseEnd = NodeWatch.awaitAsync(
-                client, path, snapshot -> State.of(snapshot).phase() > phase, false);
-        // When the client begins to remove the arrival, the phase can end without it.
-        AtomicBoolean decided = new AtomicBoolean();
-        phaseEnd.whenComplete((open, error) -> {
-            if (!decided.compareAndSet(false, true)) {
-                return;
-            }
-            if (error == null) {
-                result.complete(phase);
-            } else {
-                result.completeExceptionally(RecipeUtils.unwrapped(error));
-            }
-        });
-        Runnable leave = () -> {
-            if (decided.compareAndSet(false, true)) {
-                phaseEnd.cancel(false);
-                removeArrival(id, phase, true, timeout, result);
-            }
-        };
-        RecipeUtils.onTimeout(result, left, leave);
-        result.whenComplete((ended, error) -> leave.run());
-    }
-
-    /**
-     * Removes the arrival, unless the phase has ended with it.
-     *
-     * @param certain whether the client knows that the ensemble has stored the arrival
-     */
-    private void removeArrival(
-            String id, long phase, boolean certain, Duration timeout, CompletableFuture<Long> result) {
-        AtomicBoolean tried = new AtomicBoolean(); // an attempt whose reply was lost can have succeeded
-        NodeUpdate.runAsync(
-                        client,
-                        "leave",
-                        path,
-                        snapshot -> {
-                            State state = State.of(snapshot);
-                            if (!state.arrived().contains(id)) {
-                                // The client may still create the parents and then arrive late. An existing znode
-                                // prevents that.
-                                return certain || snapshot.exists() ? null : state.bytes();
-                            }
-                            tried.set(true);
-                            return state.without(id).bytes();
-                        },
-                        NodeUpdate.WriteIdentity.REPEATABLE,
-                        REMOVAL_TIMEOUT)
-                .whenComplete((settled, error) -> {
-                    Boolean met = settled == null
-                            ? null
-                            : State.of(settled.after()).hasEndedWith(id, phase, certain && !tried.get());
-                    if (met != null && met) {
-                        result.complete(phase);
-                    } else if (met != null) {
-                        result.completeExceptionally(timedOut(timeout, "not all parties have arrived"));
-                    } else if (error != null && RecipeUtils.isFinal(RecipeUtils.unwrapped(error))) {
-                        result.completeExceptionally(RecipeUtils.unwrapped(error));
-                    } else {
-                        result.completeExceptionally(new OutcomeUnknownException(
-                                RecipeUtils.context("await barrier", path, client),
-                                "the client could not remove its arrival"));
-                    }
-                });
-    }
-
-    private DeadlineExceededException timedOut(Duration timeout, String missing) {
-        return RecipeUtils.waitedTooLong("await barrier", path, client, missing, timeout);
+        private void timeOut(String missing) {
+            result.completeExceptionally(RecipeUtils.waitedTooLong("await barrier", path, client, missing, timeout));
+        }
     }
 
     @Override

@@ -89,25 +89,25 @@ final class ReadyNode {
      */
     CompletableFuture<Boolean> announce(long completeZxid) {
         Transaction first = whilePresent().setData(barrier, NO_DATA).create(path, bytes(completeZxid), EPHEMERAL);
-        return first.commitAsync()
-                .handle((done, error) -> end(error, () -> replace(completeZxid)))
-                .thenCompose(end -> end);
+        return commit(first, () -> replace(completeZxid));
     }
 
     private Transaction whilePresent() {
         return client.transaction().check(member);
     }
 
-    private static CompletableFuture<Boolean> end(
-            @Nullable Throwable wrapped, Supplier<CompletableFuture<Boolean>> again) {
-        Throwable error = wrapped == null ? null : RecipeUtils.unwrapped(wrapped);
-        if (error instanceof NodeExistsException || error instanceof BadVersionException) {
-            return again.get();
-        }
-        if (error != null && RecipeUtils.failureOf(error) == NodeFailure.REFUSED) {
-            return CompletableFuture.failedFuture(error);
-        }
-        return CompletableFuture.completedFuture(error == null);
+    /** Commits an announcement. The result is false if a request failed for a reason that can pass. */
+    private static CompletableFuture<Boolean> commit(
+            Transaction announcement, Supplier<CompletableFuture<Boolean>> onConflict) {
+        return announcement.commitAsync().thenApply(done -> true).exceptionallyCompose(wrapped -> {
+            Throwable error = RecipeUtils.unwrapped(wrapped);
+            if (error instanceof NodeExistsException || error instanceof BadVersionException) {
+                return onConflict.get();
+            }
+            return RecipeUtils.failureOf(error) == NodeFailure.REFUSED
+                    ? CompletableFuture.failedFuture(error)
+                    : CompletableFuture.completedFuture(false);
+        });
     }
 
     /**
@@ -128,14 +128,9 @@ final class ReadyNode {
                             .setData(barrier, NO_DATA, stat.get().version())
                             .delete(path)
                             .create(path, bytes(completeZxid), EPHEMERAL);
-                    return swap.commitAsync()
-                            .handle((done, error) -> end(error, () -> announce(completeZxid)))
-                            .thenCompose(end -> end);
+                    return commit(swap, () -> announce(completeZxid));
                 })
-                .handle((end, wrapped) -> {
-                    if (wrapped == null) {
-                        return end;
-                    }
+                .exceptionally(wrapped -> {
                     boolean gone = RecipeUtils.unwrapped(wrapped) instanceof NoNodeException;
                     return gone ? announce(completeZxid) : CompletableFuture.completedFuture(false);
                 })
