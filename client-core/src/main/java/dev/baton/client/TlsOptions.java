@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * subject alternative name. The common name counts only in a certificate without alternative names.
  */
 public final class TlsOptions {
+    /** Trusts the certificates that the JDK trusts, and sends no certificate of the client. */
+    public static final TlsOptions DEFAULT = new TlsOptions(null, null, null, true, List.of(), List.of());
+
     private final @Nullable Supplier<SSLContext> contexts;
     private final @Nullable KeyFiles key;
     private final @Nullable KeyFiles trust;
@@ -42,11 +45,6 @@ public final class TlsOptions {
         this.hostNameVerified = hostNameVerified;
         this.protocols = List.copyOf(protocols);
         this.ciphers = List.copyOf(ciphers);
-    }
-
-    /** Trusts the certificates that the JDK trusts, and sends no certificate of the client. */
-    public static TlsOptions defaults() {
-        return new TlsOptions(null, null, null, true, List.of(), List.of());
     }
 
     /** Uses the contexts of a supplier. The client calls it for each connection, on a thread that may block. */

@@ -94,7 +94,7 @@ class TlsTest {
     }
 
     private TlsOptions trusting(TestCertificates trusted) {
-        return TlsOptions.defaults().withTrust(trusted.writePem(dir.resolve("trust.pem")));
+        return TlsOptions.DEFAULT.withTrust(trusted.writePem(dir.resolve("trust.pem")));
     }
 
     @Test
@@ -112,7 +112,7 @@ class TlsTest {
         try (FakeServer fake = serving(server, ownKey.certificate())) {
             reads(options(
                     fake.address(),
-                    TlsOptions.defaults()
+                    TlsOptions.DEFAULT
                             .withTrust(pkcs12, "secret".toCharArray())
                             .withKeyStore(jks, "secret".toCharArray())));
         }
@@ -189,9 +189,9 @@ class TlsTest {
     @Test
     void unreadableFilesAreNamed() throws IOException {
         Path nothing = dir.resolve("nothing.pem");
-        isRefused(options("127.0.0.1:1", TlsOptions.defaults().withTrust(nothing)), "nothing.pem");
+        isRefused(options("127.0.0.1:1", TlsOptions.DEFAULT.withTrust(nothing)), "nothing.pem");
         Path empty = Files.writeString(dir.resolve("empty.pem"), "no certificate");
-        isRefused(options("127.0.0.1:1", TlsOptions.defaults().withTrust(empty)), "empty.pem holds no certificate");
+        isRefused(options("127.0.0.1:1", TlsOptions.DEFAULT.withTrust(empty)), "empty.pem holds no certificate");
     }
 
     @Test
@@ -200,8 +200,8 @@ class TlsTest {
         Path trust = server.writePem(dir.resolve("trust.pem"));
         try (FakeServer before = serving(server);
                 FakeServer after = serving(renewed);
-                BatonClient client = BatonClient.connect(
-                        options(before.address(), TlsOptions.defaults().withTrust(trust)))) {
+                BatonClient client =
+                        BatonClient.connect(options(before.address(), TlsOptions.DEFAULT.withTrust(trust)))) {
             assertThat(client.getData("/x").data()).hasSize(3);
 
             Files.writeString(trust, "half a file");

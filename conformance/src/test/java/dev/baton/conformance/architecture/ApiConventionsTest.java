@@ -212,6 +212,34 @@ class ApiConventionsTest {
         assertThat(wrong).isEmpty();
     }
 
+    /** Options begin with {@code DEFAULT}, or with a factory for the values that have no default. */
+    @ParameterizedTest
+    @MethodSource("clientPackages")
+    void optionsFollowOnePattern(String name) {
+        List<String> wrong = new ArrayList<>();
+        types(name).filter(type -> type.getSimpleName().endsWith("Options")).forEach(type -> {
+            if (!Modifier.isFinal(type.getModifiers()) || type.getConstructors().length > 0) {
+                wrong.add(type + " must be final and have no public constructor");
+            }
+            Arrays.stream(type.getDeclaredFields())
+                    .filter(field -> !Modifier.isFinal(field.getModifiers()))
+                    .forEach(field -> wrong.add(field + " must be final"));
+            for (Method method : type.getMethods()) {
+                boolean isStatic = Modifier.isStatic(method.getModifiers());
+                if (isStatic
+                        && method.getParameterCount() == 0
+                        && method.getName().startsWith("default")) {
+                    wrong.add(method + " must be the constant DEFAULT");
+                }
+                if (!isStatic
+                        && (method.getReturnType() == type) != method.getName().startsWith("with")) {
+                    wrong.add(method + ": exactly the methods that return a changed copy begin with 'with'");
+                }
+            }
+        });
+        assertThat(wrong).isEmpty();
+    }
+
     /** For example, code that ignores the future of a lock can never release that lock. */
     @ParameterizedTest
     @MethodSource("packages")

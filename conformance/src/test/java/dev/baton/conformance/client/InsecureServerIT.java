@@ -41,7 +41,7 @@ class InsecureServerIT {
     @ParameterizedTest
     @MethodSource("backEnds")
     void aClientThatAsksForTlsIsNotConnectedAndSeesWhy(BackEnd on) {
-        ClientOptions options = ClientOptions.of(on.connectString()).withTls(TlsOptions.defaults());
+        ClientOptions options = ClientOptions.of(on.connectString()).withTls(TlsOptions.DEFAULT);
         try (BatonClient client = BatonClient.connect(options)) {
             await("a failure")
                     .atMost(Duration.ofSeconds(60))

@@ -141,7 +141,7 @@ class SecureIT {
     }
 
     private static TlsOptions fromStores() {
-        return TlsOptions.defaults().withTrust(trustPem).withKeyStore(ownStore, PASSWORD);
+        return TlsOptions.DEFAULT.withTrust(trustPem).withKeyStore(ownStore, PASSWORD);
     }
 
     @Test
@@ -160,7 +160,7 @@ class SecureIT {
 
     @Test
     void tlsByPemAndByName() throws InterruptedException {
-        TlsOptions pem = TlsOptions.defaults()
+        TlsOptions pem = TlsOptions.DEFAULT
                 .withTrust(trustPem)
                 .withKey(
                         KeyStores.certificatePem(dir.resolve("client.pem"), ownStore),
@@ -176,7 +176,7 @@ class SecureIT {
 
     @Test
     void aServerThatDemandsACertificateGetsNoneAndTheCauseIsTold() {
-        TlsOptions bare = TlsOptions.defaults().withTrust(trustPem);
+        TlsOptions bare = TlsOptions.DEFAULT.withTrust(trustPem);
         try (BatonClient client = BatonClient.connect(secure("127.0.0.1", bare))) {
             await("a failure")
                     .atMost(Duration.ofSeconds(60))

@@ -115,7 +115,7 @@ class TlsPortIT {
     }
 
     private static TlsOptions noKey() {
-        return TlsOptions.defaults().withTrust(KeyStores.certificatePem(files.resolve("trusted.pem"), first));
+        return TlsOptions.DEFAULT.withTrust(KeyStores.certificatePem(files.resolve("trusted.pem"), first));
     }
 
     private static TlsOptions ownKey() {
