@@ -91,7 +91,8 @@ class ArchitectureTest {
                 .filter(method -> !java.lang.reflect.Modifier.isPrivate(method.getModifiers()))
                 .map(java.lang.reflect.Method::getName)
                 .toList();
-        assertThat(rules().map(arguments -> (String) arguments.get()[0]).distinct()).containsExactlyInAnyOrderElementsOf(declared);
+        assertThat(rules().map(arguments -> (String) arguments.get()[0]).distinct())
+                .containsExactlyInAnyOrderElementsOf(declared);
     }
 
     /** Keeps one parser for each stored format. A further reader uses it, and names itself here. */

@@ -154,10 +154,7 @@ final class Rules {
 
     /** Rule 2: pure classes have no synchronized blocks. */
     static ArchRule pureTakesNoMonitors(PackageMap packages) {
-        return classes()
-                .that(packages.pure())
-                .should(new TakesNoMonitor())
-                .allowEmptyShould(true);
+        return classes().that(packages.pure()).should(new TakesNoMonitor()).allowEmptyShould(true);
     }
 
     /** Rule 2: pure classes have no volatile fields. */
@@ -171,10 +168,7 @@ final class Rules {
 
     /** Rule 2: a pure class that creates a hash table does not iterate over maps or sets. */
     static ArchRule pureWalksNoHashTables(PackageMap packages) {
-        return classes()
-                .that(packages.pure())
-                .should(new WalksNoHashTable())
-                .allowEmptyShould(true);
+        return classes().that(packages.pure()).should(new WalksNoHashTable()).allowEmptyShould(true);
     }
 
     /** Rule 3: only the packages of sockets and their event loop use Netty. */

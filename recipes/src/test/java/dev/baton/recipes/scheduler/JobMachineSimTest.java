@@ -60,9 +60,9 @@ class JobMachineSimTest {
         assertThat(missed > 0).isEqualTo(misfire == MisfirePolicy.SKIP);
     }
 
-    /** A request on its way to the ensemble. */
+    /** A request on its way to the ensemble. A read or a lock can fail; a write draws its own faults. */
     private interface Request {
-        void serve(boolean faults);
+        void serve(boolean faults, boolean fails);
     }
 
     private static final class Instance {
@@ -130,19 +130,19 @@ class JobMachineSimTest {
             @Override
             public void read() {
                 instance.commands.add("read");
-                instance.requests.add(faults -> serveRead(instance, faults));
+                instance.requests.add((faults, fails) -> serveRead(instance, fails));
             }
 
             @Override
             public void tryLock() {
                 instance.commands.add("tryLock");
-                instance.requests.add(faults -> serveLock(instance, faults));
+                instance.requests.add((faults, fails) -> serveLock(instance, fails));
             }
 
             @Override
             public void write(State next) {
                 instance.commands.add("write");
-                instance.requests.add(faults -> commit(instance, instance.machine, next, faults));
+                instance.requests.add((faults, fails) -> commit(instance, instance.machine, next, faults));
             }
 
             @Override
@@ -200,7 +200,7 @@ class JobMachineSimTest {
             if (!instance.answers.isEmpty()) {
                 instance.answers.poll().run();
             } else if (!instance.requests.isEmpty()) {
-                instance.requests.poll().serve(faults);
+                instance.requests.poll().serve(faults, faults && random.nextInt(12) == 0);
             } else if (!instance.working.isEmpty()) {
                 work(instance);
             } else if (instance.wakeAt <= now) {
@@ -212,9 +212,9 @@ class JobMachineSimTest {
             return true;
         }
 
-        private void serveRead(Instance instance, boolean faults) {
+        private void serveRead(Instance instance, boolean fails) {
             JobMachine machine = instance.machine;
-            if (faults && random.nextInt(12) == 0) {
+            if (fails) {
                 answer(instance, machine, machine::failed);
                 return;
             }
@@ -226,9 +226,9 @@ class JobMachineSimTest {
             });
         }
 
-        private void serveLock(Instance instance, boolean faults) {
+        private void serveLock(Instance instance, boolean fails) {
             JobMachine machine = instance.machine;
-            if (faults && random.nextInt(12) == 0) {
+            if (fails) {
                 answer(instance, machine, machine::failed);
             } else if (holder == 0) {
                 holder = ++zxid;
