@@ -8,6 +8,9 @@ import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.HealthCheck;
+import dev.baton.recipes.LockState;
+import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.ContentionDriver;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.HealthChecker;
@@ -18,7 +21,6 @@ import dev.baton.recipes.internal.node.OrderedNotifier;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.SerialExecutor;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
-import dev.baton.recipes.internal.statemachine.NodeLossReason;
 import dev.baton.recipes.internal.statemachine.NotAdmittedReason;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -93,11 +95,10 @@ final class ElectionDriver implements ElectionMachine.Commands {
             hasTask = true;
             addRunner(runner);
         }
-        LeaderOptions.Health health = options.health();
+        HealthCheck health = options.health();
         if (health != null) {
             onHealthCheck(false); // until the first check has succeeded
-            HealthChecker checker =
-                    new HealthChecker(health.check(), health.interval(), health.timeout(), path, this::onHealthCheck);
+            HealthChecker checker = new HealthChecker(health, path, this::onHealthCheck);
             checker.start();
             gone.whenComplete((done, error) -> checker.stop());
         }
@@ -250,7 +251,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
         }
 
         @Override
-        public void lost(NodeLossReason reason) {
+        public void lost(LostReason reason) {
             // the end of the run follows
         }
 
@@ -312,7 +313,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
     }
 
     /** Reports when a leadership is suspended and when it continues. */
-    private final class LeaseListener implements Consumer<HeldNode.State> {
+    private final class LeaseListener implements Consumer<LockState> {
         private final Leadership subject;
         private boolean suspended;
 
@@ -321,11 +322,11 @@ final class ElectionDriver implements ElectionMachine.Commands {
         }
 
         @Override
-        public void accept(HeldNode.State state) {
-            if (state == HeldNode.State.SUSPENDED) {
+        public void accept(LockState state) {
+            if (state == LockState.SUSPENDED) {
                 suspended = true;
                 calls.publish(listener -> listener.onSuspended(subject));
-            } else if (state == HeldNode.State.HELD && suspended) {
+            } else if (state == LockState.HELD && suspended) {
                 suspended = false;
                 calls.publish(listener -> listener.onResumed(subject));
             } else {
@@ -363,13 +364,13 @@ final class ElectionDriver implements ElectionMachine.Commands {
         }
     }
 
-    private static EndReason reasonOf(NodeLossReason loss) {
+    private static EndReason reasonOf(LostReason loss) {
         return switch (loss) {
             case SESSION_LOST -> EndReason.SESSION_LOST;
             case NODE_DELETED -> EndReason.NODE_DELETED;
             case NODE_REPLACED, UNVERIFIABLE -> EndReason.UNVERIFIABLE;
             case CLIENT_CLOSED -> EndReason.CLIENT_CLOSED;
-            case REVOKED, EXPIRED -> EndReason.PREEMPTED;
+            case REVOKED, HELD_TOO_LONG -> EndReason.PREEMPTED;
             case UNHEALTHY -> EndReason.UNHEALTHY;
         };
     }
