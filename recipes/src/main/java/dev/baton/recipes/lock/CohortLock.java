@@ -1,5 +1,7 @@
 package dev.baton.recipes.lock;
 
+import java.util.Objects;
+import dev.baton.recipes.internal.node.SerialExecutor;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.CallbackFuture;
@@ -7,8 +9,6 @@ import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.node.OrderedNotifier;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.CohortMachine;
-import dev.baton.recipes.internal.statemachine.CohortMachine.Output;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,17 +36,13 @@ public final class CohortLock implements FencedLock {
 
     private final FencedLock lock;
     private final long handOverNanos;
-    private final CohortMachine machine;
-    private final OrderedNotifier<Runnable> inbox = new OrderedNotifier<>();
+    private final CohortMachine<Member> machine;
+    private final SerialExecutor serial = new SerialExecutor();
 
-    // only the thread that takes steps from the inbox uses these
-    private final NavigableMap<Long, Member> members = new TreeMap<>();
-    private final List<Output> outputs = new ArrayList<>();
+    // The executor guards these and the machine.
     private @Nullable CompletableFuture<LockHandle> acquisition;
     private @Nullable LockHandle sharedHandle;
     private long acquiredNanos;
-    private @Nullable Throwable refusal;
-    private long lastMember;
 
     /** A waiting member. @param lock the shared lock with the trace of this member */
     private record Member(CompletableFuture<LockHandle> result, FencedLock lock) {}
@@ -54,8 +50,7 @@ public final class CohortLock implements FencedLock {
     private CohortLock(FencedLock lock, int maxHandOvers, Duration handOverTime) {
         this.lock = lock;
         this.handOverNanos = RecipeTimer.boundedNanos(handOverTime);
-        this.machine = new CohortMachine(maxHandOvers);
-        inbox.subscribe(Runnable::run);
+        this.machine = new CohortMachine<>(maxHandOvers, new Commands());
     }
 
     /**
@@ -103,7 +98,7 @@ public final class CohortLock implements FencedLock {
             throw new IllegalArgumentException("timeout is " + timeout + "; it must be positive");
         }
         Member member = new Member(new CompletableFuture<>(), QueueLock.withCurrentTrace(lock));
-        post(() -> join(member, timeout));
+        serial.execute(() -> join(member, timeout));
         return QueueLock.callbacksOf(lock).result(member.result(), LockHandle::release);
     }
 
@@ -114,10 +109,8 @@ public final class CohortLock implements FencedLock {
         return lock.tryLockAsync();
     }
 
-    private void join(Member who, Duration timeout) {
-        long member = ++lastMember;
-        members.put(member, who);
-        CompletableFuture<LockHandle> result = who.result();
+    private void join(Member member, Duration timeout) {
+        CompletableFuture<LockHandle> result = member.result();
         var timer = RecipeTimer.after(
                 timeout,
                 () -> result.completeExceptionally(new LockTimeoutException(
@@ -125,20 +118,17 @@ public final class CohortLock implements FencedLock {
         result.whenComplete((handle, error) -> {
             timer.cancel(false);
             if (error != null) {
-                post(() -> leave(member));
+                serial.execute(() -> leave(member));
             }
         });
-        machine.join(member, outputs);
-        execute();
+        machine.join(member);
     }
 
-    private void leave(long member) {
-        members.remove(member);
+    private void leave(Member member) {
         if (sharedHandle != null && mustRelease(sharedHandle)) {
-            machine.recall(outputs);
+            machine.recall();
         }
-        machine.leave(member, outputs);
-        execute();
+        machine.leave(member);
     }
 
     /**
@@ -151,89 +141,63 @@ public final class CohortLock implements FencedLock {
                 || !handle.isHeld();
     }
 
-    /** Executes a step. One thread at a time executes the steps of all members. */
-    private void post(Runnable step) {
-        inbox.publish(step);
-        inbox.deliver();
-    }
-
-    private void execute() {
-        while (!outputs.isEmpty()) {
-            Output output = outputs.remove(0);
-            if (output instanceof Output.Acquire) {
-                begin();
-            } else if (output instanceof Output.Cancel && acquisition != null) {
-                acquisition.cancel(false);
-            } else if (output instanceof Output.Return && sharedHandle != null) {
-                sharedHandle.release();
-                sharedHandle = null;
-                machine.returned(outputs);
-            } else if (output instanceof Output.Grant grant) {
-                grant(grant.member());
-            } else if (output instanceof Output.Refuse refuse) {
-                refuse(refuse.member());
-            }
-        }
-    }
-
-    private void begin() {
-        FencedLock asked =
-                members.isEmpty() ? lock : members.firstEntry().getValue().lock();
-        CompletableFuture<LockHandle> next =
-                CallbackFuture.sourceOf(RecipeUtils.futureOf(() -> asked.lockAsync(PROCESS_TIMEOUT)));
-        acquisition = next;
-        next.whenComplete((handle, error) -> post(() -> acquired(handle, error)));
-    }
-
     private void acquired(@Nullable LockHandle handle, @Nullable Throwable error) {
         acquisition = null;
         if (handle == null) {
-            refusal = error == null ? null : RecipeUtils.unwrapped(error);
-            machine.refused(outputs);
+            machine.refused(error != null ? RecipeUtils.unwrapped(error) : new LockLostException(new ErrorContext("lock", path(), 0), "not acquired"));
         } else {
             sharedHandle = handle;
             acquiredNanos = System.nanoTime();
-            CallbackFuture.sourceOf(handle.lost()).thenRun(() -> post(() -> lost(handle)));
-            machine.granted(outputs);
+            CallbackFuture.sourceOf(handle.lost()).thenRun(() -> serial.execute(() -> lost(handle)));
+            machine.granted();
         }
-        execute();
     }
 
     private void lost(LockHandle handle) {
         if (sharedHandle == handle) {
             sharedHandle = null;
-            machine.lost(outputs);
-            execute();
+            machine.lost();
         }
     }
 
-    private void grant(long member) {
-        Member who = members.remove(member);
-        LockHandle handle = sharedHandle;
-        if (who == null || handle == null) {
-            machine.leave(member, outputs);
-            return;
+    /** Executes the commands of the machine, and passes each result to it through the executor. */
+    private final class Commands implements CohortMachine.Commands<Member> {
+        @Override
+        public void acquire(Member first) {
+            CompletableFuture<LockHandle> next =
+                    CallbackFuture.sourceOf(RecipeUtils.futureOf(() -> first.lock().lockAsync(PROCESS_TIMEOUT)));
+            acquisition = next;
+            next.whenComplete((handle, error) -> serial.execute(() -> acquired(handle, error)));
         }
-        LockHandle own = new CohortHandle(handle, () -> post(() -> leave(member)));
-        if (!who.result().complete(own)) {
-            own.release();
-        }
-    }
 
-    private void refuse(long member) {
-        Member who = members.remove(member);
-        Throwable why = refusal;
-        if (who != null) {
-            who.result()
-                    .completeExceptionally(
-                            why != null
-                                    ? why
-                                    : new LockLostException(new ErrorContext("lock", path(), 0), "not acquired"));
+        @Override
+        public void cancel() {
+            Objects.requireNonNull(acquisition).cancel(false);
+        }
+
+        @Override
+        public void release() {
+            LockHandle handle = Objects.requireNonNull(sharedHandle);
+            sharedHandle = null;
+            handle.release();
+        }
+
+        @Override
+        public void grant(Member member) {
+            LockHandle own = new CohortHandle(Objects.requireNonNull(sharedHandle), () -> serial.execute(() -> leave(member)));
+            if (!member.result().complete(own)) {
+                own.release();
+            }
+        }
+
+        @Override
+        public void refuse(Member member, Throwable error) {
+            member.result().completeExceptionally(error);
         }
     }
 
     @Override
     public String toString() {
-        return "CohortLock[" + lock + ", " + machine + "]";
+        return "CohortLock[" + lock + "]";
     }
 }

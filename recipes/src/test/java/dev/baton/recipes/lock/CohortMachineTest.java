@@ -1,8 +1,8 @@
-package dev.baton.recipes.internal.statemachine;
+package dev.baton.recipes.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.recipes.internal.statemachine.CohortMachine.Output;
+import java.util.function.BiConsumer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -12,56 +12,84 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class CohortMachineTest {
-    private final CohortMachine machine = new CohortMachine(2);
-    private final List<Output> out = new ArrayList<>();
+    private static final Throwable REFUSAL = new IllegalStateException("refused");
+
+    private final List<String> out = new ArrayList<>();
+    private final CohortMachine<Long> machine = new CohortMachine<>(2, new Recorder((command, member) -> out.add(member < 0 ? command : command + " " + member)));
+
+    /** Passes on the name of each command with its member, or with -1. */
+    private record Recorder(BiConsumer<String, Long> commands) implements CohortMachine.Commands<Long> {
+        @Override
+        public void acquire(Long first) {
+            commands.accept("acquire", first);
+        }
+
+        @Override
+        public void cancel() {
+            commands.accept("cancel", -1L);
+        }
+
+        @Override
+        public void release() {
+            commands.accept("release", -1L);
+        }
+
+        @Override
+        public void grant(Long member) {
+            commands.accept("grant", member);
+        }
+
+        @Override
+        public void refuse(Long member, Throwable error) {
+            commands.accept("refuse", member);
+        }
+    }
 
     @Test
     void releasesTheLockAfterTheLastHandOver() {
         for (long member = 0; member < 5; member++) {
-            machine.join(member, out);
+            machine.join(member);
         }
-        machine.granted(out);
-        machine.leave(0, out);
-        machine.leave(1, out);
-        machine.leave(2, out);
-        machine.returned(out);
+        machine.granted();
+        machine.leave(0L);
+        machine.leave(1L);
+        machine.leave(2L);
         assertThat(out)
                 .containsExactly(
-                        new Output.Acquire(),
-                        new Output.Grant(0),
-                        new Output.Grant(1),
-                        new Output.Grant(2),
-                        new Output.Return(),
-                        new Output.Acquire());
+                        "acquire 0",
+                        "grant 0",
+                        "grant 1",
+                        "grant 2",
+                        "release",
+                        "acquire 3");
     }
 
     @Test
     void releasesTheLockAfterARecall() {
         for (long member = 0; member < 3; member++) {
-            machine.join(member, out);
+            machine.join(member);
         }
-        machine.granted(out);
-        machine.recall(out);
-        machine.leave(0, out);
-        machine.returned(out);
-        machine.granted(out);
-        machine.leave(1, out);
+        machine.granted();
+        machine.recall();
+        machine.leave(0L);
+        machine.granted();
+        machine.leave(1L);
         assertThat(out)
                 .containsExactly(
-                        new Output.Acquire(),
-                        new Output.Grant(0),
-                        new Output.Return(),
-                        new Output.Acquire(),
-                        new Output.Grant(1),
-                        new Output.Grant(2));
+                        "acquire 0",
+                        "grant 0",
+                        "release",
+                        "acquire 1",
+                        "grant 1",
+                        "grant 2");
     }
 
     @Test
     void aFailedAcquisitionFailsAllMembers() {
-        machine.join(1, out);
-        machine.join(2, out);
-        machine.refused(out);
-        assertThat(out).containsExactly(new Output.Acquire(), new Output.Refuse(1), new Output.Refuse(2));
+        machine.join(1L);
+        machine.join(2L);
+        machine.refused(REFUSAL);
+        assertThat(out).containsExactly("acquire 1", "refuse 1", "refuse 2");
     }
 
     /** Tests every order of three members' calls and of the ensemble's results. */
@@ -87,13 +115,12 @@ class CohortMachineTest {
 
     /** Three members that join and leave once, and the remote lock. */
     private static final class World {
-        private final CohortMachine machine = new CohortMachine(1);
+        private final CohortMachine<Long> machine = new CohortMachine<>(1, new Recorder(this::execute));
         private final List<String> history = new ArrayList<>();
         private final Set<Long> joined = new HashSet<>();
         private final Set<Long> left = new HashSet<>();
         private boolean acquiring;
         private boolean remote;
-        private boolean returning;
         private boolean recalled;
         private long holder = -1;
 
@@ -116,12 +143,9 @@ class CohortMachineTest {
                 facts.add("granted -");
                 facts.add("refused -");
             }
-            if (remote && !returning) {
+            if (remote) {
                 facts.add("lost -");
                 facts.add("recall -");
-            }
-            if (returning) {
-                facts.add("returned -");
             }
             return facts;
         }
@@ -130,64 +154,57 @@ class CohortMachineTest {
             history.add(text);
             String[] fact = text.split(" ");
             long member = fact[1].equals("-") ? -1 : Long.parseLong(fact[1]);
-            List<Output> out = new ArrayList<>();
             switch (fact[0]) {
                 case "join" -> {
                     joined.add(member);
-                    machine.join(member, out);
+                    machine.join(member);
                 }
                 case "leave" -> {
                     left.add(member);
                     holder = holder == member ? -1 : holder;
-                    machine.leave(member, out);
+                    machine.leave(member);
                 }
                 case "granted" -> {
                     acquiring = false;
                     remote = true;
                     recalled = false;
-                    machine.granted(out);
+                    machine.granted();
                 }
                 case "recall" -> {
                     recalled = true;
-                    machine.recall(out);
+                    machine.recall();
                 }
                 case "refused" -> {
                     acquiring = false;
-                    machine.refused(out);
+                    machine.refused(REFUSAL);
                 }
                 case "lost" -> {
                     remote = false;
                     left.add(holder);
                     holder = -1;
-                    machine.lost(out);
-                }
-                case "returned" -> {
-                    returning = false;
-                    machine.returned(out);
+                    machine.lost();
                 }
                 default -> throw new IllegalArgumentException(text);
             }
-            out.forEach(this::execute);
         }
 
-        private void execute(Output output) {
-            if (output instanceof Output.Acquire) {
-                assertThat(acquiring || remote || returning).as("%s", history).isFalse();
-                acquiring = true;
-            } else if (output instanceof Output.Return) {
-                assertThat(remote && holder == -1).as("%s", history).isTrue();
-                remote = false;
-                returning = true;
-            } else if (output instanceof Output.Grant grant) {
-                assertThat(remote && holder == -1 && !recalled)
-                        .as("%s", history)
-                        .isTrue();
-                assertThat(joined.contains(grant.member()) && !left.contains(grant.member()))
-                        .as("%s", history)
-                        .isTrue();
-                holder = grant.member();
-            } else if (output instanceof Output.Refuse refuse) {
-                left.add(refuse.member());
+        private void execute(String command, long member) {
+            switch (command) {
+                case "acquire" -> {
+                    assertThat(acquiring || remote).as("%s", history).isFalse();
+                    acquiring = true;
+                }
+                case "release" -> {
+                    assertThat(remote && holder == -1).as("%s", history).isTrue();
+                    remote = false;
+                }
+                case "grant" -> {
+                    assertThat(remote && holder == -1 && !recalled).as("%s", history).isTrue();
+                    assertThat(joined.contains(member) && !left.contains(member)).as("%s", history).isTrue();
+                    holder = member;
+                }
+                case "refuse" -> left.add(member);
+                default -> assertThat(acquiring).as("%s", history).isTrue();
             }
         }
 
@@ -198,19 +215,17 @@ class CohortMachineTest {
                     tell("leave " + holder);
                 } else if (acquiring) {
                     tell("granted -");
-                } else if (returning) {
-                    tell("returned -");
                 }
             }
             assertThat(left.containsAll(joined)).as("%s %s", history, machine).isTrue();
-            assertThat(acquiring || remote || returning)
+            assertThat(acquiring || remote)
                     .as("%s %s", history, machine)
                     .isFalse();
         }
 
         @Override
         public String toString() {
-            return machine + " " + joined + left + acquiring + remote + returning + recalled + holder;
+            return machine + " " + joined + left + acquiring + remote + recalled + holder;
         }
     }
 }

@@ -1,0 +1,136 @@
+package dev.baton.recipes.lock;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shares one remote lock among the members of a process. The holder passes the lock to the next waiting member without
+ * a request to the ensemble. After a number of hand-overs, after a recall, or when no member waits, the process
+ * releases the remote lock. At most one member holds the lock at a time. Pure; takes one event at a time.
+ *
+ * @param <M> the type of the members
+ */
+final class CohortMachine<M> {
+    /** The requests of the machine. The driver reports each result later, never during the call. */
+    interface Commands<M> {
+        /**
+         * Acquires the remote lock. {@link CohortMachine#granted} or {@link CohortMachine#refused} follows.
+         *
+         * @param first the member that has waited longest
+         */
+        void acquire(M first);
+
+        /** Cancels the acquisition of the remote lock, because no member waits for it. */
+        void cancel();
+
+        /** Releases the remote lock. */
+        void release();
+
+        /** Passes the lock to a member. */
+        void grant(M member);
+
+        /** Tells a member that the acquisition has failed. */
+        void refuse(M member, Throwable error);
+    }
+
+    private enum Remote {
+        NONE,
+        ACQUIRING,
+        CANCELLING,
+        HELD
+    }
+
+    private final Commands<M> commands;
+    private final int maxHandOvers;
+    private final Deque<M> waiting = new ArrayDeque<>();
+    private Remote remote = Remote.NONE;
+    private @Nullable M holder;
+    private int handOvers;
+    private boolean recalled;
+
+    /**
+     * Creates a machine without members.
+     *
+     * @param maxHandOvers how often the process passes the lock on before it releases the remote lock
+     */
+    CohortMachine(int maxHandOvers, Commands<M> commands) {
+        this.commands = commands;
+        this.maxHandOvers = maxHandOvers;
+    }
+
+    /** A member waits for the lock. */
+    void join(M member) {
+        waiting.add(member);
+        settle();
+    }
+
+    /** The process must release the remote lock after the current holder. */
+    void recall() {
+        recalled = remote == Remote.HELD;
+        settle();
+    }
+
+    /** A member releases the lock or stops waiting. */
+    void leave(M member) {
+        if (member.equals(holder)) {
+            holder = null;
+        } else {
+            waiting.remove(member);
+        }
+        settle();
+    }
+
+    /** The process has acquired the remote lock. */
+    void granted() {
+        remote = Remote.HELD;
+        handOvers = -1;
+        recalled = false;
+        settle();
+    }
+
+    /** The acquisition of the remote lock has failed, and so have those of all waiting members. */
+    void refused(Throwable error) {
+        boolean wanted = remote == Remote.ACQUIRING;
+        remote = Remote.NONE;
+        while (wanted && !waiting.isEmpty()) {
+            commands.refuse(waiting.remove(), error);
+        }
+        settle();
+    }
+
+    /** The process has lost the remote lock. The holder learns it from its handle. */
+    void lost() {
+        holder = null;
+        if (remote == Remote.HELD) {
+            remote = Remote.NONE;
+        }
+        settle();
+    }
+
+    private void settle() {
+        if (remote == Remote.HELD && holder == null) {
+            if (waiting.isEmpty() || handOvers >= maxHandOvers || recalled) {
+                remote = Remote.NONE;
+                commands.release();
+            } else {
+                handOvers++;
+                holder = waiting.remove();
+                commands.grant(holder);
+            }
+        }
+        if (remote == Remote.NONE && !waiting.isEmpty()) {
+            remote = Remote.ACQUIRING;
+            commands.acquire(waiting.element());
+        } else if (remote == Remote.ACQUIRING && waiting.isEmpty()) {
+            remote = Remote.CANCELLING;
+            commands.cancel();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return remote + " holder=" + holder + " waiting=" + waiting + " handOvers=" + handOvers
+                + (recalled ? " recalled" : "");
+    }
+}
