@@ -55,10 +55,14 @@ public final class CallbackFuture<T> extends CompletableFuture<T> {
         return sourceOf(future);
     }
 
+    /** Returns the cause of a {@link CompletionException}, or the error itself. */
+    public static Throwable unwrapped(Throwable error) {
+        return error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+    }
+
     private void finish(T value, Throwable error, Consumer<? super T> undo) {
         if (error != null) {
-            completeExceptionally(
-                    error instanceof CompletionException && error.getCause() != null ? error.getCause() : error);
+            completeExceptionally(unwrapped(error));
         } else if (!complete(value)) {
             undo.accept(value);
         }

@@ -5,6 +5,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.event.ConnectionState;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.internal.node.BatchedNodeUpdater;
 import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.RecipeTimer;
@@ -247,7 +248,7 @@ public final class DistributedRateLimiter {
             failed(
                     error == null
                             ? new IllegalStateException("the ensemble did not reply")
-                            : RecipeUtils.unwrapped(error));
+                            : CallbackFuture.unwrapped(error));
             return;
         }
         if (outcome.written()) {

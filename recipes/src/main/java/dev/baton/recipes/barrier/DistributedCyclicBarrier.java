@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.OutcomeUnknownException;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.NodeUpdate;
@@ -175,7 +176,7 @@ public final class DistributedCyclicBarrier {
             long deadline = System.nanoTime() + RecipeTimer.boundedNanos(timeout);
             NodeUpdate.runAsync(client, "arrive", path, this, NodeUpdate.WriteIdentity.DISTINCT, timeout)
                     .whenComplete((settled, error) -> {
-                        Throwable cause = error == null ? null : RecipeUtils.unwrapped(error);
+                        Throwable cause = error == null ? null : CallbackFuture.unwrapped(error);
                         if (cause instanceof OutcomeUnknownException) {
                             remove(false);
                         } else if (cause instanceof DeadlineExceededException) {
@@ -233,8 +234,8 @@ public final class DistributedCyclicBarrier {
                             result.complete(phase);
                         } else if (met != null) {
                             timeOut("not all parties have arrived");
-                        } else if (error != null && RecipeUtils.isFinal(RecipeUtils.unwrapped(error))) {
-                            result.completeExceptionally(RecipeUtils.unwrapped(error));
+                        } else if (error != null && RecipeUtils.isFinal(CallbackFuture.unwrapped(error))) {
+                            result.completeExceptionally(CallbackFuture.unwrapped(error));
                         } else {
                             result.completeExceptionally(new OutcomeUnknownException(
                                     RecipeUtils.context("await barrier", path, client),

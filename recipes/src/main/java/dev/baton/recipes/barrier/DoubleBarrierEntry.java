@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeChildren;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.MaintainedNode;
@@ -77,7 +78,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
                         "enter barrier", path, client, "not all members have entered", timeout)));
         entry.node.established().whenComplete((done, error) -> {
             if (error != null) {
-                entry.entered.completeExceptionally(RecipeUtils.unwrapped(error));
+                entry.entered.completeExceptionally(CallbackFuture.unwrapped(error));
             }
         });
         entry.entered.whenComplete((done, error) -> {
@@ -155,7 +156,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     private CompletableFuture<@Nullable Void> announceReadyOnce() {
         return ready.announce(completeZxid).handle((certain, error) -> {
             if (error != null) {
-                entered.completeExceptionally(RecipeUtils.unwrapped(error));
+                entered.completeExceptionally(CallbackFuture.unwrapped(error));
             } else if (certain) {
                 onAnnounced();
             } else {
@@ -179,7 +180,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
             if (error == null) {
                 onAnnounced();
             } else {
-                entered.completeExceptionally(RecipeUtils.unwrapped(error));
+                entered.completeExceptionally(CallbackFuture.unwrapped(error));
             }
         });
         left.whenComplete((done, error) -> readiness.cancel(false));
@@ -229,7 +230,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
         }));
         departure.whenComplete((remains, error) -> {
             if (error != null) {
-                result.completeExceptionally(RecipeUtils.unwrapped(error));
+                result.completeExceptionally(CallbackFuture.unwrapped(error));
             } else if (remains.onlyReady()) {
                 RecipeUtils.forward(RecipeUtils.retry(cleanUpLimit(), () -> ready.remove(remains.version())), result);
             } else {

@@ -6,6 +6,7 @@ import dev.baton.client.Transaction;
 import dev.baton.client.error.BadVersionException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.data.CreateMode;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeUtils;
@@ -100,7 +101,7 @@ final class ReadyNode {
     private static CompletableFuture<Boolean> commit(
             Transaction announcement, Supplier<CompletableFuture<Boolean>> onConflict) {
         return announcement.commitAsync().thenApply(done -> true).exceptionallyCompose(wrapped -> {
-            Throwable error = RecipeUtils.unwrapped(wrapped);
+            Throwable error = CallbackFuture.unwrapped(wrapped);
             if (error instanceof NodeExistsException || error instanceof BadVersionException) {
                 return onConflict.get();
             }
@@ -131,7 +132,7 @@ final class ReadyNode {
                     return commit(swap, () -> announce(completeZxid));
                 })
                 .exceptionally(wrapped -> {
-                    boolean gone = RecipeUtils.unwrapped(wrapped) instanceof NoNodeException;
+                    boolean gone = CallbackFuture.unwrapped(wrapped) instanceof NoNodeException;
                     return gone ? announce(completeZxid) : CompletableFuture.completedFuture(false);
                 })
                 .thenCompose(end -> end);
@@ -141,7 +142,7 @@ final class ReadyNode {
     CompletableFuture<Void> remove(int version) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         client.transaction().check(barrier, version).delete(path).commitAsync().whenComplete((done, wrapped) -> {
-            Throwable error = wrapped == null ? null : RecipeUtils.unwrapped(wrapped);
+            Throwable error = wrapped == null ? null : CallbackFuture.unwrapped(wrapped);
             if (error == null || error instanceof NoNodeException || error instanceof BadVersionException) {
                 result.complete(null);
             } else {

@@ -11,6 +11,7 @@ import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
 import dev.baton.client.error.OutcomeUnknownException;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.data.CreateMode;
 import dev.baton.recipes.internal.node.Callbacks;
@@ -138,7 +139,7 @@ final class ConfigStateUpdater {
                         .thenAcceptAsync(now -> propose(attempt, number, snapshot, now), RecipeTimer::background))
                 .whenComplete((done, error) -> {
                     if (error != null) {
-                        retry(attempt, number, RecipeUtils.unwrapped(error));
+                        retry(attempt, number, CallbackFuture.unwrapped(error));
                     }
                 });
     }

@@ -1,5 +1,6 @@
 package dev.baton.recipes.config;
 
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
@@ -120,7 +121,7 @@ final class RolloutDriver implements RolloutMachine.Commands {
             if (error == null) {
                 result.complete(new RolloutResult(promoted, version, promoted ? "" : reason, acknowledgements));
             } else {
-                result.completeExceptionally(RecipeUtils.unwrapped(error));
+                result.completeExceptionally(CallbackFuture.unwrapped(error));
             }
         });
     }

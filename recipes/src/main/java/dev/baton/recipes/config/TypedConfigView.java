@@ -84,7 +84,7 @@ public final class TypedConfigView<T> implements AutoCloseable {
                     if (error == null) {
                         ready.complete(value());
                     } else {
-                        ready.completeExceptionally(RecipeUtils.unwrapped(error));
+                        ready.completeExceptionally(CallbackFuture.unwrapped(error));
                     }
                 }));
         return view.callbacks().result(ready);

@@ -2,6 +2,7 @@ package dev.baton.recipes.config;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeUtils;
@@ -56,8 +57,8 @@ final class VersionHistory {
                 children.names().stream()
                         .filter(name -> name.matches("[0-9]{1,18}"))
                         .forEach(name -> numbers.add(Long.parseLong(name)));
-            } else if (!(RecipeUtils.unwrapped(error) instanceof NoNodeException)) {
-                throw new CompletionException(RecipeUtils.unwrapped(error));
+            } else if (!(CallbackFuture.unwrapped(error) instanceof NoNodeException)) {
+                throw new CompletionException(CallbackFuture.unwrapped(error));
             }
             return Collections.unmodifiableSortedSet(numbers);
         }));

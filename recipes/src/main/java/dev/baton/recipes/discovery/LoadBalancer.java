@@ -1,6 +1,7 @@
 package dev.baton.recipes.discovery;
 
 import com.google.errorprone.annotations.CheckReturnValue;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -145,7 +146,7 @@ public final class LoadBalancer implements AutoCloseable {
                 if (error == null) {
                     result.complete(value);
                 } else {
-                    result.completeExceptionally(RecipeUtils.unwrapped(error));
+                    result.completeExceptionally(CallbackFuture.unwrapped(error));
                 }
             });
         } catch (Throwable e) {

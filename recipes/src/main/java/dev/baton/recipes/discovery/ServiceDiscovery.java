@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.internal.node.Callbacks;
@@ -221,7 +222,7 @@ public final class ServiceDiscovery {
             if (error == null) {
                 result.complete(instances);
             } else {
-                result.completeExceptionally(RecipeUtils.unwrapped(error));
+                result.completeExceptionally(CallbackFuture.unwrapped(error));
             }
         });
     }

@@ -3,6 +3,7 @@ package dev.baton.recipes.discovery;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.Callbacks;
@@ -97,7 +98,7 @@ public final class ServiceView implements AutoCloseable {
                     if (error == null) {
                         ready.complete(latest);
                     } else {
-                        ready.completeExceptionally(RecipeUtils.unwrapped(error));
+                        ready.completeExceptionally(CallbackFuture.unwrapped(error));
                     }
                 }));
         return callbacks.result(ready);

@@ -3,6 +3,7 @@ package dev.baton.recipes.group;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.Callbacks;
@@ -245,7 +246,7 @@ public final class PartitionAssigner implements AutoCloseable {
                 if (error == null) {
                     granted(partition, ticket, handle);
                 } else if (claims.remove(ticket) != null) {
-                    failed(partition, ticket, RecipeUtils.unwrapped(error));
+                    failed(partition, ticket, CallbackFuture.unwrapped(error));
                 }
             }));
         }

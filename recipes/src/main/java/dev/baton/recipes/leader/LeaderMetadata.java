@@ -2,7 +2,7 @@ package dev.baton.recipes.leader;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.NoNodeException;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.client.internal.CallbackFuture;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +43,7 @@ record LeaderMetadata(long fencingToken, String value) {
         return client.getDataAsync(election)
                 .thenApply(node -> decode(node.data()))
                 .exceptionally(error -> {
-                    Throwable cause = RecipeUtils.unwrapped(error);
+                    Throwable cause = CallbackFuture.unwrapped(error);
                     if (cause instanceof NoNodeException) {
                         return Optional.empty();
                     }

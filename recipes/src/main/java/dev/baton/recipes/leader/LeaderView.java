@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.NodeWatch;
@@ -87,7 +88,7 @@ public final class LeaderView implements AutoCloseable {
                                     published, (first, value) -> first.map(one -> LeaderMetadata.addTo(one, value)));
                 })
                 // There is no election, or the first znode was deleted after the list. The watch reports what follows.
-                .exceptionallyCompose(error -> RecipeUtils.unwrapped(error) instanceof NoNodeException
+                .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof NoNodeException
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : CompletableFuture.failedFuture(error));
     }

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.contention.HeldNode;
@@ -129,7 +130,7 @@ public final class Leadership implements FencedLease {
         return fence(held.client().transaction().setData(election, newest.encode()))
                 .commitAsync()
                 .handle((done, wrapped) -> {
-                    Throwable error = wrapped == null ? null : RecipeUtils.unwrapped(wrapped);
+                    Throwable error = wrapped == null ? null : CallbackFuture.unwrapped(wrapped);
                     if (error != null) {
                         throw new CompletionException(error instanceof NoNodeException ? notLeading() : error);
                     }

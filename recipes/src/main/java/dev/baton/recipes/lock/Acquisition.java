@@ -4,6 +4,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.ErrorContext;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.ContentionDriver;
@@ -58,7 +59,7 @@ final class Acquisition<T> implements ContentionDriver.Listener {
     static CompletableFuture<Optional<LockHandle>> emptyAfterTimeout(CompletableFuture<LockHandle> acquisition) {
         CompletableFuture<Optional<LockHandle>> outcome = acquisition
                 .thenApply(Optional::of)
-                .exceptionallyCompose(error -> RecipeUtils.unwrapped(error) instanceof LockTimeoutException
+                .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof LockTimeoutException
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : CompletableFuture.failedFuture(error));
         return RecipeUtils.cancelling(acquisition, outcome, taken -> taken.ifPresent(LockHandle::release));

@@ -5,7 +5,6 @@ import dev.baton.recipes.LockState;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.Followable;
 import dev.baton.recipes.internal.node.OrderedNotifier;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -59,7 +58,7 @@ final class AcquisitionReporter {
     private void ended(@Nullable LockHandle handle, @Nullable Throwable error) {
         Duration waited = since(startNanos);
         if (handle == null) {
-            GaveUpReason reason = error == null ? GaveUpReason.BUSY : reasonOf(RecipeUtils.unwrapped(error));
+            GaveUpReason reason = error == null ? GaveUpReason.BUSY : reasonOf(CallbackFuture.unwrapped(error));
             tell(listener -> listener.onGaveUp(path, waited, reason));
             return;
         }

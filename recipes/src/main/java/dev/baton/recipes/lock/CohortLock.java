@@ -1,20 +1,15 @@
 package dev.baton.recipes.lock;
 
-import java.util.Objects;
-import dev.baton.recipes.internal.node.SerialExecutor;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.LockLostException;
-import dev.baton.recipes.internal.node.OrderedNotifier;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.node.SerialExecutor;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -144,7 +139,10 @@ public final class CohortLock implements FencedLock {
     private void acquired(@Nullable LockHandle handle, @Nullable Throwable error) {
         acquisition = null;
         if (handle == null) {
-            machine.refused(error != null ? RecipeUtils.unwrapped(error) : new LockLostException(new ErrorContext("lock", path(), 0), "not acquired"));
+            machine.refused(
+                    error != null
+                            ? CallbackFuture.unwrapped(error)
+                            : new LockLostException(new ErrorContext("lock", path(), 0), "not acquired"));
         } else {
             sharedHandle = handle;
             acquiredNanos = System.nanoTime();
@@ -164,8 +162,8 @@ public final class CohortLock implements FencedLock {
     private final class Commands implements CohortMachine.Commands<Member> {
         @Override
         public void acquire(Member first) {
-            CompletableFuture<LockHandle> next =
-                    CallbackFuture.sourceOf(RecipeUtils.futureOf(() -> first.lock().lockAsync(PROCESS_TIMEOUT)));
+            CompletableFuture<LockHandle> next = CallbackFuture.sourceOf(
+                    RecipeUtils.futureOf(() -> first.lock().lockAsync(PROCESS_TIMEOUT)));
             acquisition = next;
             next.whenComplete((handle, error) -> serial.execute(() -> acquired(handle, error)));
         }
@@ -184,7 +182,8 @@ public final class CohortLock implements FencedLock {
 
         @Override
         public void grant(Member member) {
-            LockHandle own = new CohortHandle(Objects.requireNonNull(sharedHandle), () -> serial.execute(() -> leave(member)));
+            LockHandle own =
+                    new CohortHandle(Objects.requireNonNull(sharedHandle), () -> serial.execute(() -> leave(member)));
             if (!member.result().complete(own)) {
                 own.release();
             }

@@ -3,6 +3,7 @@ package dev.baton.recipes.lock;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.SessionMonitor;
@@ -142,7 +143,7 @@ public final class DistributedReadWriteLock {
     public CompletableFuture<Optional<LockParticipant>> requestRevocationAsync(LockParticipant holder) {
         return callbacks.result(LockParticipants.revoke(client, holder)
                 .thenApply(Optional::of)
-                .exceptionallyCompose(error -> RecipeUtils.unwrapped(error) instanceof NoNodeException
+                .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof NoNodeException
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : CompletableFuture.failedFuture(error)));
     }

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.node.Callbacks;
@@ -156,8 +157,8 @@ public final class LockInspector {
                 pendingCount--;
                 if (error == null) {
                     use.accept(value);
-                } else if (!(RecipeUtils.unwrapped(error) instanceof NoNodeException)) {
-                    result.completeExceptionally(RecipeUtils.unwrapped(error));
+                } else if (!(CallbackFuture.unwrapped(error) instanceof NoNodeException)) {
+                    result.completeExceptionally(CallbackFuture.unwrapped(error));
                 }
                 if (pendingCount == 0 && !result.isDone()) {
                     nextBatch();

@@ -4,6 +4,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.DeleteOptions;
 import dev.baton.client.error.BadVersionException;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.data.Stat;
 import dev.baton.recipes.internal.contention.ParticipantInspector;
 import dev.baton.recipes.internal.node.RecipeUtils;
@@ -56,7 +57,7 @@ final class LockParticipants {
         return client.deleteAsync(holder.path(), DeleteOptions.DEFAULT.withVersion(version))
                 .thenApply(done -> true)
                 .exceptionallyCompose(error -> {
-                    Throwable cause = RecipeUtils.unwrapped(error);
+                    Throwable cause = CallbackFuture.unwrapped(error);
                     if (cause instanceof NoNodeException) {
                         return CompletableFuture.completedFuture(false);
                     }

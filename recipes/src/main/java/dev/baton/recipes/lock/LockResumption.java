@@ -2,6 +2,7 @@ package dev.baton.recipes.lock;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.ErrorContext;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.node.RecipeTimer;
@@ -43,7 +44,7 @@ final class LockResumption {
         RecipeUtils.retry(Duration.ofNanos(nanos), () -> LockParticipants.list(client, mutex.path()))
                 .whenComplete((participants, error) -> {
                     if (error != null) {
-                        attempt.result.completeExceptionally(RecipeUtils.unwrapped(error));
+                        attempt.result.completeExceptionally(CallbackFuture.unwrapped(error));
                     } else {
                         attempt.listed(participants);
                     }
@@ -68,7 +69,7 @@ final class LockResumption {
                 mutex.acquire(() -> mutex.spec(false, left).withExisting(new ContentionSpec.ExistingNode(name, token)));
         taken.whenComplete((handle, error) -> {
             if (error != null) {
-                result.completeExceptionally(RecipeUtils.unwrapped(error));
+                result.completeExceptionally(CallbackFuture.unwrapped(error));
             } else if (!result.complete(handle)) {
                 handle.release();
             }

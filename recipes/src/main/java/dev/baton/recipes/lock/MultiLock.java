@@ -6,7 +6,6 @@ import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.node.SerialExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -169,7 +168,7 @@ public final class MultiLock implements FencedLock {
                 fail(
                         error == null
                                 ? new IllegalStateException("an acquisition that waits cannot end with BUSY")
-                                : RecipeUtils.unwrapped(error));
+                                : CallbackFuture.unwrapped(error));
             }
         }
 

@@ -3,6 +3,7 @@ package dev.baton.recipes.lock;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.ErrorContext;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.ContentionDriver;
@@ -92,7 +93,7 @@ final class PermitAcquisition {
         queue.whenComplete((place, error) -> {
             if (error != null) {
                 // the error of the queue would name a lock that the caller does not know
-                fail(RecipeUtils.unwrapped(error) instanceof LockTimeoutException ? timedOut(want()) : error);
+                fail(CallbackFuture.unwrapped(error) instanceof LockTimeoutException ? timedOut(want()) : error);
             } else if (place.isEmpty()) {
                 end(Optional.empty(), null);
             } else {
@@ -237,7 +238,7 @@ final class PermitAcquisition {
 
     /** Ends the acquisition with an error and returns its permits, unless it is over. */
     void fail(Throwable error) {
-        end(Optional.empty(), RecipeUtils.unwrapped(error));
+        end(Optional.empty(), CallbackFuture.unwrapped(error));
     }
 
     /**

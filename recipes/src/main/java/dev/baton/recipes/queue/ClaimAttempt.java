@@ -7,6 +7,7 @@ import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.Stat;
 import dev.baton.recipes.internal.node.RecipeUtils;
@@ -97,7 +98,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
             } else if (claimError instanceof NoNodeException) {
                 createParent(name);
             } else if (claimError != null) {
-                claimFailed(name, claim, RecipeUtils.unwrapped(claimError));
+                claimFailed(name, claim, CallbackFuture.unwrapped(claimError));
             } else {
                 claimed(name, claimOf(claim, created.created(0).stat()), node, readError);
             }
@@ -118,7 +119,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                     if (error == null) {
                         offer(name);
                     } else {
-                        tryAgain(name, RecipeUtils.unwrapped(error));
+                        tryAgain(name, CallbackFuture.unwrapped(error));
                     }
                 });
     }
@@ -172,7 +173,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
         RecipeUtils.retry(LOOKUP_TIMEOUT, () -> client.syncAsync(claim).thenCompose(done -> client.getDataAsync(claim)))
                 .whenComplete((found, failure) -> {
                     if (failure != null) {
-                        Throwable cause = RecipeUtils.unwrapped(failure);
+                        Throwable cause = CallbackFuture.unwrapped(failure);
                         tryAgain(name, cause instanceof NoNodeException ? null : cause);
                     } else if (isOwn(found)) {
                         giveUpClaim(name, claimOf(claim, found.stat()), null);

@@ -6,6 +6,7 @@ import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
 import dev.baton.client.error.OutcomeUnknownException;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
@@ -50,7 +51,7 @@ final class ItemRemoval {
                                 "the item was removed, or the client could not look for it");
                     }
                     if (error != null) {
-                        throw new CompletionException(RecipeUtils.unwrapped(error));
+                        throw new CompletionException(CallbackFuture.unwrapped(error));
                     }
                     return outcome == Outcome.REMOVED;
                 }));
@@ -63,7 +64,7 @@ final class ItemRemoval {
                 .delete(item)
                 .commitAsync()
                 .handle((done, wrapped) -> {
-                    Throwable error = wrapped == null ? null : RecipeUtils.unwrapped(wrapped);
+                    Throwable error = wrapped == null ? null : CallbackFuture.unwrapped(wrapped);
                     if (error == null) {
                         return CompletableFuture.completedFuture(Outcome.REMOVED);
                     }

@@ -6,6 +6,7 @@ import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.Watcher;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.data.WatcherType;
 import dev.baton.recipes.internal.node.RecipeTimer;
@@ -243,7 +244,7 @@ final class QueueReader {
                     } else if (error == null) {
                         listed(free);
                     } else {
-                        listingFailed(RecipeUtils.unwrapped(error));
+                        listingFailed(CallbackFuture.unwrapped(error));
                     }
                 }));
     }

@@ -8,6 +8,7 @@ import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ConnectionState;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
 import dev.baton.recipes.FencedLease;
@@ -242,7 +243,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
                 })
                 .whenComplete((next, error) -> {
                     if (error != null) {
-                        result.completeExceptionally(RecipeUtils.unwrapped(error));
+                        result.completeExceptionally(CallbackFuture.unwrapped(error));
                     }
                 });
     }

@@ -2,20 +2,21 @@ package dev.baton.recipes.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.function.BiConsumer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
 class CohortMachineTest {
     private static final Throwable REFUSAL = new IllegalStateException("refused");
 
     private final List<String> out = new ArrayList<>();
-    private final CohortMachine<Long> machine = new CohortMachine<>(2, new Recorder((command, member) -> out.add(member < 0 ? command : command + " " + member)));
+    private final CohortMachine<Long> machine = new CohortMachine<>(
+            2, new Recorder((command, member) -> out.add(member < 0 ? command : command + " " + member)));
 
     /** Passes on the name of each command with its member, or with -1. */
     private record Recorder(BiConsumer<String, Long> commands) implements CohortMachine.Commands<Long> {
@@ -54,14 +55,7 @@ class CohortMachineTest {
         machine.leave(0L);
         machine.leave(1L);
         machine.leave(2L);
-        assertThat(out)
-                .containsExactly(
-                        "acquire 0",
-                        "grant 0",
-                        "grant 1",
-                        "grant 2",
-                        "release",
-                        "acquire 3");
+        assertThat(out).containsExactly("acquire 0", "grant 0", "grant 1", "grant 2", "release", "acquire 3");
     }
 
     @Test
@@ -74,14 +68,7 @@ class CohortMachineTest {
         machine.leave(0L);
         machine.granted();
         machine.leave(1L);
-        assertThat(out)
-                .containsExactly(
-                        "acquire 0",
-                        "grant 0",
-                        "release",
-                        "acquire 1",
-                        "grant 1",
-                        "grant 2");
+        assertThat(out).containsExactly("acquire 0", "grant 0", "release", "acquire 1", "grant 1", "grant 2");
     }
 
     @Test
@@ -199,8 +186,12 @@ class CohortMachineTest {
                     remote = false;
                 }
                 case "grant" -> {
-                    assertThat(remote && holder == -1 && !recalled).as("%s", history).isTrue();
-                    assertThat(joined.contains(member) && !left.contains(member)).as("%s", history).isTrue();
+                    assertThat(remote && holder == -1 && !recalled)
+                            .as("%s", history)
+                            .isTrue();
+                    assertThat(joined.contains(member) && !left.contains(member))
+                            .as("%s", history)
+                            .isTrue();
                     holder = member;
                 }
                 case "refuse" -> left.add(member);
@@ -218,9 +209,7 @@ class CohortMachineTest {
                 }
             }
             assertThat(left.containsAll(joined)).as("%s %s", history, machine).isTrue();
-            assertThat(acquiring || remote)
-                    .as("%s %s", history, machine)
-                    .isFalse();
+            assertThat(acquiring || remote).as("%s %s", history, machine).isFalse();
         }
 
         @Override

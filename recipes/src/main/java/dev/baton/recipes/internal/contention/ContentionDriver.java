@@ -8,6 +8,7 @@ import dev.baton.client.NodeData;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.CreateMode;
 import dev.baton.data.WatchEventType;
@@ -339,7 +340,7 @@ public final class ContentionDriver {
                     boolean revoked = ParticipantInspector.isAsked(node.data());
                     participant.nodeSeen(
                             ticket, node.stat().czxid(), node.stat().ephemeralOwner(), revoked);
-                } else if (RecipeUtils.unwrapped(error) instanceof NoNodeException) {
+                } else if (CallbackFuture.unwrapped(error) instanceof NoNodeException) {
                     participant.nodeGone(ticket);
                 } else {
                     failed(ticket, error);
@@ -383,7 +384,7 @@ public final class ContentionDriver {
         }
 
         private void failed(int ticket, Throwable wrapped) {
-            Throwable error = RecipeUtils.unwrapped(wrapped);
+            Throwable error = CallbackFuture.unwrapped(wrapped);
             if (RecipeUtils.isFinal(error)) {
                 refusal = error;
                 machine.clientClosed();

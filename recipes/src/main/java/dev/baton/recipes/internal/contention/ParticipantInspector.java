@@ -3,8 +3,8 @@ package dev.baton.recipes.internal.contention;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.data.Stat;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
 import dev.baton.wire.path.ZnodePath;
@@ -47,7 +47,7 @@ public final class ParticipantInspector {
     }
 
     private static List<String> noneIfMissing(Throwable error) {
-        Throwable cause = RecipeUtils.unwrapped(error);
+        Throwable cause = CallbackFuture.unwrapped(error);
         if (cause instanceof NoNodeException) {
             return List.of();
         }
@@ -89,7 +89,7 @@ public final class ParticipantInspector {
                 .thenCompose(names -> names.isEmpty()
                         ? CompletableFuture.completedFuture(Optional.<T>empty())
                         : ask(client, ZnodePath.child(parent, names.get(0)), participant, ask))
-                .exceptionallyCompose(error -> RecipeUtils.unwrapped(error) instanceof NoNodeException
+                .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof NoNodeException
                         ? askFirstAsync(client, parent, participant, ask)
                         : CompletableFuture.failedFuture(error));
     }

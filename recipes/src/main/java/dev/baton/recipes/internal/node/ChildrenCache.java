@@ -8,6 +8,7 @@ import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.WatchedEvent;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.AddWatchMode;
@@ -220,7 +221,7 @@ public final class ChildrenCache implements AutoCloseable {
                     listing = false;
                     if (error == null) {
                         listed(children.names());
-                    } else if (RecipeUtils.unwrapped(error) instanceof NoNodeException) {
+                    } else if (CallbackFuture.unwrapped(error) instanceof NoNodeException) {
                         listed(List.of());
                     } else {
                         retry(error);
@@ -305,7 +306,7 @@ public final class ChildrenCache implements AutoCloseable {
             reading.remove(name);
             readDue();
             if (error != null) {
-                readFailed(name, RecipeUtils.unwrapped(error));
+                readFailed(name, CallbackFuture.unwrapped(error));
             } else if (entry.isPresent()) {
                 put(entry.get());
             } else {
@@ -343,7 +344,7 @@ public final class ChildrenCache implements AutoCloseable {
 
     /** Reads everything again after a while. After a broken connection, the reconnection does so. */
     private void retry(@Nullable Throwable error) {
-        if (closed || !up || retrying || (error != null && RecipeUtils.isFinal(RecipeUtils.unwrapped(error)))) {
+        if (closed || !up || retrying || (error != null && RecipeUtils.isFinal(CallbackFuture.unwrapped(error)))) {
             return;
         }
         retrying = true;

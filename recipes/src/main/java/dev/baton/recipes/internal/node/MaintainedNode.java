@@ -9,6 +9,7 @@ import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.AddWatchMode;
@@ -377,7 +378,7 @@ public final class MaintainedNode {
                     .commitAsync()
                     .thenApply(result -> result.created(0))
                     .exceptionallyCompose(
-                            error -> child != null && RecipeUtils.unwrapped(error) instanceof NoNodeException
+                            error -> child != null && CallbackFuture.unwrapped(error) instanceof NoNodeException
                                     ? createWithParents(target, data, child, options)
                                     : CompletableFuture.failedFuture(error));
             onCreated(ticket, created);
@@ -422,7 +423,7 @@ public final class MaintainedNode {
                     success.accept(events, value);
                     return;
                 }
-                Throwable cause = RecipeUtils.unwrapped(error);
+                Throwable cause = CallbackFuture.unwrapped(error);
                 NodeFailure failure = RecipeUtils.failureOf(cause);
                 if (RecipeUtils.isFinal(cause)) {
                     events.clientClosed();

@@ -4,6 +4,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.AddWatchMode;
@@ -310,10 +311,10 @@ public final class NodeWatch<T> extends SessionTask {
         read.whenComplete((reply, error) -> {
             if (error == null) {
                 result.complete(snapshotOf.apply(reply));
-            } else if (RecipeUtils.unwrapped(error) instanceof NoNodeException) {
+            } else if (CallbackFuture.unwrapped(error) instanceof NoNodeException) {
                 result.complete(NodeSnapshot.MISSING);
             } else {
-                result.completeExceptionally(RecipeUtils.unwrapped(error));
+                result.completeExceptionally(CallbackFuture.unwrapped(error));
             }
         });
         return result;

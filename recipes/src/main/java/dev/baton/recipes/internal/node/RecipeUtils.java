@@ -74,11 +74,6 @@ public final class RecipeUtils {
         }
     }
 
-    /** Returns the cause of a {@link CompletionException}, or the error itself. */
-    public static Throwable unwrapped(Throwable error) {
-        return error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
-    }
-
     /** Returns whether no later request of the client can succeed. */
     public static boolean isFinal(Throwable error) {
         return error instanceof ClientClosedException || error instanceof AuthFailedException;
@@ -184,7 +179,7 @@ public final class RecipeUtils {
             if (error == null) {
                 to.complete(value);
             } else {
-                to.completeExceptionally(unwrapped(error));
+                to.completeExceptionally(CallbackFuture.unwrapped(error));
             }
         });
     }
@@ -213,7 +208,7 @@ public final class RecipeUtils {
         CompletableFuture<R> result = new CompletableFuture<>();
         stage.whenComplete((value, error) -> {
             if (error != null) {
-                result.completeExceptionally(unwrapped(error));
+                result.completeExceptionally(CallbackFuture.unwrapped(error));
             } else if (!result.complete(value)) {
                 undo.accept(value);
             }
@@ -313,7 +308,7 @@ public final class RecipeUtils {
             }
             throw e;
         } catch (ExecutionException e) {
-            Throwable cause = unwrapped(Objects.requireNonNull(e.getCause()));
+            Throwable cause = CallbackFuture.unwrapped(Objects.requireNonNull(e.getCause()));
             if (cause instanceof BatonException error) {
                 error.fillInStackTrace();
                 throw error;
@@ -371,7 +366,7 @@ public final class RecipeUtils {
                 result.complete(value);
                 return;
             }
-            Throwable error = unwrapped(wrapped);
+            Throwable error = CallbackFuture.unwrapped(wrapped);
             boolean again = error instanceof BatonException known && known.retryable() && !result.isDone();
             long pause = RecipeTimer.pauseNanos(number);
             if (!again || deadlineNanos - System.nanoTime() - pause <= 0) {
@@ -391,7 +386,7 @@ public final class RecipeUtils {
         return client.createAsync(path, data, options)
                 .<Void>thenApply(created -> null)
                 .exceptionallyCompose(error -> {
-                    Throwable cause = unwrapped(error);
+                    Throwable cause = CallbackFuture.unwrapped(error);
                     if (cause instanceof NodeExistsException) {
                         return CompletableFuture.completedFuture(null);
                     }
@@ -414,7 +409,7 @@ public final class RecipeUtils {
                         path,
                         new byte[0],
                         CreateOptions.of(CreateMode.CONTAINER).withParents())
-                .exceptionallyCompose(error -> unwrapped(error) instanceof UnimplementedException
+                .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof UnimplementedException
                         ? ensureExists(client, path, new byte[0], CreateOptions.DEFAULT.withParents())
                         : CompletableFuture.failedFuture(error));
     }
@@ -422,7 +417,7 @@ public final class RecipeUtils {
     /** Returns null for an error that does no harm, and throws any other. */
     @SuppressWarnings("NullAway") // a CompletableFuture<Void> completes with null
     public static Void ignoring(Class<? extends BatonException> harmless, Throwable error) {
-        Throwable cause = unwrapped(error);
+        Throwable cause = CallbackFuture.unwrapped(error);
         if (harmless.isInstance(cause)) {
             return null;
         }

@@ -4,6 +4,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.statemachine.SessionEvents;
 import java.util.concurrent.CompletableFuture;
@@ -78,10 +79,10 @@ abstract class SessionTask implements SessionEvents {
         request.whenComplete((value, error) -> tell(() -> {
             if (error == null) {
                 success.accept(value);
-            } else if (RecipeUtils.isFinal(RecipeUtils.unwrapped(error))) {
-                fail(RecipeUtils.unwrapped(error));
+            } else if (RecipeUtils.isFinal(CallbackFuture.unwrapped(error))) {
+                fail(CallbackFuture.unwrapped(error));
             } else {
-                failure.accept(RecipeUtils.unwrapped(error));
+                failure.accept(CallbackFuture.unwrapped(error));
             }
         }));
     }
