@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,6 +48,10 @@ final class SimStorage implements Storage {
     /** The reports that are on their way to the event loop. */
     private final ArrayDeque<Runnable> reports = new ArrayDeque<>();
 
+    /** The log thread can end a batch after any operation. Later operations wait here until the disk has reported. */
+    private final List<StorageOp> nextBatch = new ArrayList<>();
+
+    private boolean batchClosed;
     private boolean dead;
     private boolean receiving;
     private boolean snapshotOpen;
@@ -137,7 +142,20 @@ final class SimStorage implements Storage {
         } else if (op instanceof StorageOp.Truncate cut && cut.rebuildTree()) {
             server.reached(CoveragePoint.DISK_TREE_REBUILT);
         }
-        storage.submit(op);
+        if (batchClosed) {
+            nextBatch.add(op);
+        } else {
+            storage.submit(op);
+            batchClosed = random.oneIn(2);
+        }
+    }
+
+    private void openBatch() {
+        batchClosed = false;
+        if (!nextBatch.isEmpty()) {
+            storage.submitAll(nextBatch);
+            nextBatch.clear();
+        }
     }
 
     /** Deletes as many files as an operator can allow. */
@@ -176,6 +194,7 @@ final class SimStorage implements Storage {
      */
     void crash(boolean powerCut) {
         dead = true;
+        openBatch();
         workers.values().forEach(worker -> disk.interrupt(worker::awaitQueued));
         disk.endProcess(powerCut || random.oneIn(2));
         if (random.oneIn(CRASH_IN_RECOVERY_ONE_IN)) {
@@ -217,6 +236,7 @@ final class SimStorage implements Storage {
         }
 
         private void report() {
+            openBatch();
             while (!dead && !reports.isEmpty()) {
                 Runnable report = reports.remove();
                 server.whenAwake(() -> server.handle(report));
