@@ -12,6 +12,7 @@ import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.CreateMode;
 import dev.baton.data.WatchEventType;
 import dev.baton.data.WatcherType;
+import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.node.SerialExecutor;
@@ -19,7 +20,6 @@ import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.ContentionCommands;
 import dev.baton.recipes.internal.statemachine.ContentionMachine;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
-import dev.baton.recipes.internal.statemachine.NodeLossReason;
 import dev.baton.recipes.internal.statemachine.NotAdmittedReason;
 import dev.baton.recipes.internal.statemachine.OwnNode;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
@@ -64,7 +64,7 @@ public final class ContentionDriver {
         void gaveUp(NotAdmittedReason reason, @Nullable Throwable cause);
 
         /** The participant was admitted, but lost its node before the recipe received it. */
-        void lost(NodeLossReason reason);
+        void lost(LostReason reason);
     }
 
     private static final Logger LOG = SafeLogger.of(ContentionDriver.class);
@@ -276,7 +276,9 @@ public final class ContentionDriver {
             });
         }
 
-        /** Tells the local participants behind the own node to check it themselves, unless this client has deleted it. */
+        /**
+         * Tells the local participants behind the own node to check it themselves, unless this client has deleted it.
+         */
         private void leaveOwnNode() {
             if (ownName != null) {
                 monitor.participants().abandoned(ownName);
@@ -413,7 +415,10 @@ public final class ContentionDriver {
             return Objects.requireNonNull(hold, "the participant is not admitted");
         }
 
-        /** Passes the admission to the listener if the session lease is sufficient; otherwise the client extends it first. */
+        /**
+         * Passes the admission to the listener if the session lease is sufficient; otherwise the client extends it
+         * first.
+         */
         private void handOver() {
             HeldNode held = held();
             if (!held.isFresh()) {
@@ -449,11 +454,11 @@ public final class ContentionDriver {
         }
 
         @Override
-        public void lost(NodeLossReason reason) {
+        public void lost(LostReason reason) {
             if (answered) {
                 LOG.debug("lost reason={} {}", reason, hold);
                 held().lose(reason);
-            } else if (reason == NodeLossReason.CLIENT_CLOSED) {
+            } else if (reason == LostReason.CLIENT_CLOSED) {
                 reportGaveUp(NotAdmittedReason.CLOSED);
             } else {
                 answered = true;
@@ -466,7 +471,9 @@ public final class ContentionDriver {
             reportGaveUp(reason);
         }
 
-        /** Ends all watches. This needs no request if all events have arrived, as after an admission and its release. */
+        /**
+         * Ends all watches. This needs no request if all events have arrived, as after an admission and its release.
+         */
         @Override
         public void finished() {
             monitor.end(ContentionDriver.this);
