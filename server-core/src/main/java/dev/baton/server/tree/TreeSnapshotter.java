@@ -47,6 +47,10 @@ public final class TreeSnapshotter {
     private final WireWriter latest = new WireWriter();
 
     private long oldStateBytes;
+
+    /** The first bytes of the old state that wait, and do not count towards the limit. */
+    private long uncountedBytes;
+
     private final WireWriter slice = new WireWriter(0);
 
     /** The slots whose znodes the snapshot contains already, or does not contain. */
@@ -66,11 +70,20 @@ public final class TreeSnapshotter {
         digest = store.digest();
     }
 
-    /** Keeps the sessions and the ACLs. The store calls this method once, when it knows this snapshot. */
-    void begin() {
+    /**
+     * Keeps the sessions and the ACLs. The store calls this method once, when it knows this snapshot.
+     *
+     * @param alone whether no other snapshot runs. Then these bytes do not count towards the limit, or a tree with many
+     *     sessions or ACLs could never have a snapshot
+     */
+    void begin(boolean alone) {
         store.sessions.write(latest);
         store.acls.write(latest);
-        keep(latest.size());
+        if (alone) {
+            uncountedBytes = latest.size();
+        } else {
+            keep(latest.size());
+        }
     }
 
     /** Returns the tree's last zxid at the beginning. */
@@ -155,7 +168,7 @@ public final class TreeSnapshotter {
     public void cancel() {
         if (!ended) {
             ended = true;
-            release(oldStateBytes);
+            release(uncountedBytes + oldStateBytes);
             ahead.clear();
             latest.clear(0);
             store.endSnapshot(this);
@@ -198,8 +211,10 @@ public final class TreeSnapshotter {
     }
 
     private void release(long bytes) {
-        oldStateBytes -= bytes;
-        store.releaseOldState(bytes);
+        long counted = Math.max(0, bytes - uncountedBytes);
+        uncountedBytes -= bytes - counted;
+        oldStateBytes -= counted;
+        store.releaseOldState(counted);
     }
 
     /** Returns the znode, or its highest ancestor that is not done. */

@@ -202,7 +202,7 @@ final class TreeStore {
     TreeSnapshotter beginSnapshot(long oldStateBytesMax) {
         TreeSnapshotter started = new TreeSnapshotter(this, oldStateBytesMax);
         snapshotters.add(started);
-        started.begin();
+        started.begin(snapshotters.size() == 1);
         return started;
     }
 

@@ -547,7 +547,11 @@ final class LeadingState implements RoleState {
             extendLimit(learner);
         }
         if (!ok || !context.connectedPeers.contains(learner.id)) {
-            drop(learner.id, TransitionReason.SYNC_FAILED);
+            context.disconnect(learner.id, TransitionReason.SYNC_FAILED);
+            onPeerDown(nowNanos, learner.id);
+            if (context.isLeaving()) {
+                return;
+            }
         }
         advance(nowNanos);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.baton.data.Acl;
+import dev.baton.server.txn.CreateSessionTxn;
 import dev.baton.server.txn.CreateTxn;
 import dev.baton.server.txn.DeleteTxn;
 import dev.baton.server.txn.MultiTxn;
@@ -224,5 +225,23 @@ class TreeSnapshotterTest {
         TreeSnapshotter snapshotter = new DataTree().beginSnapshot();
         assertThat(snapshotter.emitSlice(100, new WireWriter())).isFalse();
         assertThatIllegalStateException().isThrownBy(() -> snapshotter.emitSlice(100, new WireWriter()));
+    }
+
+    @Test
+    void aTreeWhoseSessionsExceedTheLimitStillGetsOneSnapshotAtATime() {
+        DataTree tree = new DataTree();
+        for (long id = 1; id <= 100; id++) {
+            tree.apply(
+                    new TxnHeader(id, 0, id, 0, TxnType.CREATE_SESSION),
+                    new CreateSessionTxn(1_000),
+                    TreeListener.NONE);
+        }
+        TreeSnapshotter first = tree.beginSnapshot(500);
+        assertThat(tree.beginSnapshot(500).hasEnded()).isTrue();
+        assertThat(first.hasEnded()).isFalse();
+        WireWriter body = new WireWriter();
+        assertThat(first.emitSlice(100, body)).isFalse();
+        assertThat(body.size()).isGreaterThan(1_200);
+        assertThat(tree.oldStateBytes()).isZero();
     }
 }

@@ -11,6 +11,7 @@ import dev.baton.server.zab.log.InvariantViolationException;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.ReplicaLog;
 import dev.baton.server.zab.log.Zxid;
+import dev.baton.server.zab.log.ZxidRanges;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -559,5 +560,14 @@ class LeaderTest {
         assertThat(probe.zab.nextZxid()).isEqualTo(E1 + 1);
         assertThatThrownBy(() -> probe.step(zab -> zab.propose(ZabProbe.entry(1, 2))))
                 .isInstanceOf(InvariantViolationException.class);
+    }
+
+    /** Two such leaders would otherwise wait for the same learner in turn, and neither would follow the other. */
+    @Test
+    void aNewLeaderLeavesWhenTheSnapshotForItsOnlyLearnerFails() {
+        ZabProbe probe = new ZabProbe(3, 3, new PersistentZabState(1, 1, ZxidRanges.startingAt(E1 + 5))).elected();
+        assertThat(probe.promises(1, 0, 0, 0).take()).contains("snapshot to 1");
+        probe.step(zab -> zab.transferEnded(1, E1 + 5, false));
+        assertThat(probe.take()).startsWith("disconnect 1 SYNC_FAILED", "LOOKING ELECTION QUORUM_LOST");
     }
 }
