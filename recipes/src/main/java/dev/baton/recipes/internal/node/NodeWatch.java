@@ -13,6 +13,7 @@ import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -27,7 +28,8 @@ import org.slf4j.Logger;
  *
  * <p>The caller sees only the results of reads, never an event. So duplicate and late events do no harm. The server
  * sets the watch before it replies to the read, so the caller misses no change. In a new session the client sets the
- * watch and reads again.
+ * watch and reads again, after a sync. A local session can begin on a member that lags, and a listener must not see an
+ * older state.
  *
  * <p>If the server refuses the watch or a read, a wait for a condition fails. Otherwise the client logs this once and
  * tries again from time to time. Conditions and listeners run on the event loop, so they must not run code of the user.
@@ -124,7 +126,9 @@ public final class NodeWatch<T> extends SessionTask {
             Supplier<CompletableFuture<T>> read,
             Consumer<T> listener,
             Runnable clientClosed) {
+        AtomicBoolean called = new AtomicBoolean();
         Predicate<T> never = value -> {
+            called.set(true);
             try {
                 listener.accept(value);
             } catch (Throwable e) {
@@ -132,7 +136,10 @@ public final class NodeWatch<T> extends SessionTask {
             }
             return false;
         };
-        CompletableFuture<T> end = new NodeWatch<>(client, path, mode, first -> read.get(), never).run();
+        BatonClient onLoop = ClientHooks.onEventLoop(client);
+        Function<Boolean, CompletableFuture<T>> forwards =
+                first -> RecipeUtils.afterSync(first && called.get(), onLoop, path, read);
+        CompletableFuture<T> end = new NodeWatch<>(client, path, mode, forwards, never).run();
         end.whenComplete((value, error) -> {
             if (RecipeUtils.isFinal(error)) {
                 clientClosed.run();

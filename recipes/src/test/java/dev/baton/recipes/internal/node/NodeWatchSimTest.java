@@ -149,6 +149,21 @@ class NodeWatchSimTest {
         }
     }
 
+    /** A local session can begin on a member that lacks what the listener has seen. */
+    @Test
+    void aListenerGetsTheStateOfANewSessionAfterASync() {
+        NodeWorld world = new NodeWorld(1);
+        world.foreignWrite(bytes("seen"));
+        var follower = clients.start(world, client -> NodeWatch.start(client, NodeWorld.PATH, node -> {}));
+        world.settle();
+        assertThat(follower.client().syncs).isZero();
+        while (!follower.side().expire()) {
+            world.shake(1);
+        }
+        world.settle();
+        assertThat(follower.client().syncs).isPositive();
+    }
+
     /** A thread that sends the read can be slow, so that the reply and the next event arrive before it continues. */
     @Test
     void anEventDoesNotOvertakeTheReplyBeforeIt() {

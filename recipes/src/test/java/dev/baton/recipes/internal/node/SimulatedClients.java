@@ -113,6 +113,8 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
         /** The watches that the code has not closed. */
         int watches;
 
+        int syncs;
+
         /** Runs after each request, before the code gets its future. */
         Runnable whileSending = () -> {};
 
@@ -137,6 +139,7 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
                 case "lastZxid" -> 0L;
                 case "syncAsync" -> {
                     syncSent = true;
+                    syncs++;
                     yield CompletableFuture.completedFuture(null);
                 }
                 case "getDataAsync" ->
