@@ -29,6 +29,9 @@ public final class SimulationMain {
     private static final long COVERED_BY = 500;
     private static final long CHUNK = 100;
 
+    private static final List<String> OPTIONS = List.of(
+            "seed", "faults", "print", "seeds", "from", "seconds", "workers", "once", "until-failure", "no-shrink");
+
     private SimulationMain() {}
 
     /** Runs the simulator; see the class for the arguments. */
@@ -45,8 +48,8 @@ public final class SimulationMain {
         Map<String, String> options = new TreeMap<>();
         for (int i = 0; i < arguments.length; i++) {
             String name = arguments[i];
-            if (!name.startsWith("--")) {
-                throw new IllegalArgumentException("not an option: " + name);
+            if (!name.startsWith("--") || !OPTIONS.contains(name.substring(2))) {
+                throw new IllegalArgumentException(name + " is no option. These follow two hyphens: " + OPTIONS);
             }
             boolean hasValue = i + 1 < arguments.length && !arguments[i + 1].startsWith("--");
             options.put(name.substring(2), hasValue ? arguments[++i] : "");
