@@ -1,5 +1,6 @@
 package dev.baton.server.file;
 
+import java.util.Objects;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -69,11 +70,17 @@ public interface FileOpener {
         if (Files.isDirectory(dir)) {
             return;
         }
+        Path parent = Objects.requireNonNull(dir.toAbsolutePath().getParent(), "only a root has no parent");
+        createDirectories(parent);
         if (isPosix(dir)) {
             Files.createDirectories(
                     dir, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         } else {
             Files.createDirectories(dir);
+        }
+        // Without this sync, a power cut could take the directory with all its durable files.
+        if (Files.isReadable(parent)) {
+            sync(parent);
         }
     }
 
