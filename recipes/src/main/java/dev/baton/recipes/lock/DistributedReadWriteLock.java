@@ -105,7 +105,7 @@ public final class DistributedReadWriteLock {
                         client.operationTimeout())
                 .withReplaced(name)
                 .withData(readers.options.ownerForCurrentThread()::encode);
-        CompletableFuture<LockHandle> reader = readers.acquire(() -> spec);
+        CompletableFuture<LockHandle> reader = readers.contend(() -> spec);
         reader.thenRun(writer::release);
         return callbacks.result(reader, LockHandle::release);
     }

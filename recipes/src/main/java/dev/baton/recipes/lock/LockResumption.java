@@ -66,7 +66,7 @@ final class LockResumption {
     private void proceed(String name) {
         Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
         CompletableFuture<LockHandle> taken =
-                mutex.acquire(() -> mutex.spec(false, left).withExisting(new ContentionSpec.ExistingNode(name, token)));
+                mutex.contend(() -> mutex.spec(false, left).withExisting(new ContentionSpec.ExistingNode(name, token)));
         taken.whenComplete((handle, error) -> {
             if (error != null) {
                 result.completeExceptionally(CallbackFuture.unwrapped(error));

@@ -42,7 +42,7 @@ sealed class QueueLock implements FencedLock permits Mutex {
     @Override
     @CheckReturnValue
     public CompletableFuture<LockHandle> lockAsync(Duration timeout) {
-        return monitor.callbacks().result(acquire(() -> spec(true, timeout)), LockHandle::release);
+        return monitor.callbacks().result(contend(() -> spec(true, timeout)), LockHandle::release);
     }
 
     @Override
@@ -60,7 +60,7 @@ sealed class QueueLock implements FencedLock permits Mutex {
     }
 
     /** Starts an acquisition, and reports it to the listener of the options. The result needs no callback thread. */
-    CompletableFuture<LockHandle> acquire(Supplier<ContentionSpec> spec) {
+    CompletableFuture<LockHandle> contend(Supplier<ContentionSpec> spec) {
         LockListener listener = options.listener();
         Supplier<CompletableFuture<LockHandle>> attempt = () -> Acquisition.lock(monitor, spec.get(), options);
         return listener == null

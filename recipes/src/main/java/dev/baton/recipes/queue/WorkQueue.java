@@ -99,6 +99,11 @@ public final class WorkQueue<T> implements AutoCloseable {
         return new WorkQueue<>(client, RecipeUtils.path(path), codec, options);
     }
 
+    /** Processes one item at a time, as {@link #consume(int, ItemHandler)} describes. */
+    public WorkQueueConsumer consume(ItemHandler<T, ?> handler) {
+        return consume(1, handler);
+    }
+
     /**
      * Processes the items of the queue until the returned consumer is closed.
      *
