@@ -234,6 +234,11 @@ public final class BatonServer implements AutoCloseable {
             driver.start();
             if (peers != null) {
                 peers.start();
+                EnsembleMember self = options.ensembleConfig().orElseThrow().member(options.serverId());
+                Endpoint forObservers = OptionMapper.observerEndpoint(options, self);
+                if (forObservers != null) {
+                    peers.listenForObservers(forObservers);
+                }
             }
             return true;
         });

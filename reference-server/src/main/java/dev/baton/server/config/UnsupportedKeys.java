@@ -156,7 +156,6 @@ final class UnsupportedKeys {
             "leaderConnectDelayDuringRetryMs",
             "maxInProcessingDeadWatchers",
             "observerMaster.sizeLimit",
-            "observerMasterPort",
             "oraclePath",
             "quorumCnxnTimeoutMs",
             "test.allowDiscontinuousProposals",

@@ -166,6 +166,12 @@ public final class ListeningSocket {
         pursue();
     }
 
+    /** Does the same as {@link #move} for a socket that {@link #bind} has not bound. */
+    public void listenAt(Endpoint where, NameLookup lookup) {
+        started = true;
+        move(where, lookup);
+    }
+
     /** Begins the next step towards the wanted address, unless a step is in progress. */
     private void pursue() {
         Endpoint where = wanted;

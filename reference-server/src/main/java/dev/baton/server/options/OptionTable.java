@@ -165,6 +165,12 @@ public final class OptionTable {
             true,
             "Ensembles: whether this member accepts clients while it leads. With no, they connect to the other"
                     + " members. Commands of operators still work.");
+    public static final ServerOption<Integer> OBSERVER_MASTER_PORT = row(
+            "observerMasterPort",
+            OptionType.exactInts(0, 65_535, ""),
+            0,
+            "Ensembles: port at which a follower serves observers. An observer with this option connects to this"
+                    + " port of a follower, and not to the leader. 0 means none.");
     public static final ServerOption<Boolean> LOCAL_SESSIONS = row(
             "localSessionsEnabled",
             OptionType.flags(),

@@ -79,6 +79,10 @@ public final class AddressChangeHandler implements Consumer<EnsembleConfigChange
             Endpoint quorum = OptionMapper.peerEndpoint(options, own, own.quorumPort());
             eventLoop.executor().execute(() -> network.move(election, quorum));
         }
+        Endpoint observers = OptionMapper.observerEndpoint(options, own);
+        if (observers != null) {
+            eventLoop.executor().execute(() -> network.listenForObservers(observers));
+        }
         Endpoint where = forClients;
         if (!where.equals(clientsBefore)) {
             eventLoop.executor().execute(() -> clients.move(where, network.names()));

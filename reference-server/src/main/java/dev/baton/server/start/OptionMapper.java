@@ -169,11 +169,12 @@ public final class OptionMapper {
      */
     static ZabConfig member(ServerOptions options, EnsembleConfig ensemble) {
         ZabConfig config = ZabConfig.of(
-                options.serverId(),
-                ensemble,
-                TimeUnit.MILLISECONDS.toNanos(options.get(OptionTable.TICK_TIME)),
-                options.get(OptionTable.INIT_LIMIT),
-                options.get(OptionTable.SYNC_LIMIT));
+                        options.serverId(),
+                        ensemble,
+                        TimeUnit.MILLISECONDS.toNanos(options.get(OptionTable.TICK_TIME)),
+                        options.get(OptionTable.INIT_LIMIT),
+                        options.get(OptionTable.SYNC_LIMIT))
+                .withObserverMasterPort(options.get(OptionTable.OBSERVER_MASTER_PORT));
         int silence = options.get(OptionTable.SILENCE_LIMIT);
         if (silence != 0) {
             config = config.withSilenceLimit(silence);
@@ -225,6 +226,12 @@ public final class OptionMapper {
     /** Returns where this server accepts other members: at the address of its server entry, or at all addresses. */
     public static Endpoint peerEndpoint(ServerOptions options, EnsembleMember self, int port) {
         return new Endpoint(options.get(OptionTable.QUORUM_LISTEN_ON_ALL_IPS) ? "" : self.host(), port);
+    }
+
+    /** Returns where this server accepts observers, or null if it does not. Only a voter does. */
+    public static @Nullable Endpoint observerEndpoint(ServerOptions options, EnsembleMember self) {
+        int port = options.get(OptionTable.OBSERVER_MASTER_PORT);
+        return port == 0 || !self.voter() ? null : peerEndpoint(options, self, port);
     }
 
     /** Returns how this server derives session passwords. All members of an ensemble must use the same way. */

@@ -175,14 +175,18 @@ final class ClientService {
         snapshots.beginIfDue();
     }
 
-    /** Handles a message that the core has checked: on a leader from a learner, on a learner from its leader. */
+    /** Handles a message that the core has checked. It is from a learner of this member, or from its leader. */
     void received(long from, PeerMessage message) {
         if (message instanceof PeerMessage.Request request) {
             proposer.request(from, request);
         } else if (message instanceof PeerMessage.Pong pong) {
             sessionManager.touched(pong.touched());
         } else if (message instanceof PeerMessage.Revalidate revalidate) {
-            context.zab.reply(from, sessionManager.revalidate(from, revalidate));
+            if (context.isLeading()) {
+                context.zab.reply(from, sessionManager.revalidate(from, revalidate));
+            } else {
+                sessionManager.relay(from, revalidate);
+            }
         } else if (message instanceof PeerMessage.Revalidated reply) {
             ClientConnection resumed = sessionManager.revalidated(reply);
             if (resumed != null) {

@@ -69,6 +69,9 @@ final class MemberMonitor {
     private RoleChange role = RoleChange.START;
     private boolean hasServed;
 
+    /** The member from which this learner receives the transactions: the leader, or an observer master. */
+    private long master = RoleChange.NO_LEADER;
+
     /** The time since which this member serves clients, or does not. */
     private long sinceNanos;
 
@@ -112,11 +115,12 @@ final class MemberMonitor {
                 && next.role() == PeerState.LOOKING
                 && next.reason() != TransitionReason.RECONFIGURED
                 && next.reason() != TransitionReason.STORAGE_FAILED;
-        if (leaderLeft && !peer(role.leader()).lost) {
-            lose(role.leader(), textOf(next.reason()));
+        if (leaderLeft && !peer(master).lost) {
+            lose(master, textOf(next.reason()));
         }
         boolean served = isServing();
         role = next;
+        master = zab.master() == RoleChange.NO_LEADER ? next.leader() : zab.master();
         if (served != isServing()) {
             hasServed |= isServing();
             sinceNanos = context.nowNanos;
@@ -144,7 +148,7 @@ final class MemberMonitor {
     /** Records a message from a member. */
     void heard(long member) {
         peer(member).heard = true;
-        if (isLearning() && member == role.leader()) {
+        if (isLearning() && member == master) {
             leaderHeardNanos = context.nowNanos;
             if (peer(member).lost) {
                 reportReachable(member, peer(member), null);
@@ -201,7 +205,7 @@ final class MemberMonitor {
             return NEVER;
         }
         if (isLearning()) {
-            return peer(role.leader()).lost ? NEVER : leaderHeardNanos + leaderSilenceNanos;
+            return peer(master).lost ? NEVER : leaderHeardNanos + leaderSilenceNanos;
         }
         return hasLeader() ? NEVER : Math.max(nextReportNanos, sinceNanos + patienceNanos(isQuorumReachable()));
     }
@@ -225,7 +229,7 @@ final class MemberMonitor {
             checkLearners(now);
         } else if (now >= nextDeadlineNanos()) {
             if (isLearning()) {
-                lose(role.leader(), NO_ANSWER);
+                lose(master, NO_ANSWER);
             } else {
                 reportNoLeader(now);
             }
@@ -237,7 +241,7 @@ final class MemberMonitor {
         for (long member : others()) {
             Peer peer = peer(member);
             LearnerStatus learner = learners.get(member);
-            String problem = problemOf(peer, learner);
+            String problem = problemOf(member, learner);
             if (problem == null) {
                 peer.served = true;
                 if (peer.lost) {
@@ -249,9 +253,13 @@ final class MemberMonitor {
         }
     }
 
-    private static @Nullable String problemOf(Peer peer, @Nullable LearnerStatus learner) {
+    private @Nullable String problemOf(long member, @Nullable LearnerStatus learner) {
         if (learner == null) {
-            return peer.failure;
+            // The leader knows only the election connection of an observer that learns from a follower.
+            boolean elsewhere = context.zabConfig.observerMasterPort() != 0
+                    && zab.ensembleConfig().isObserver(member)
+                    && peer(member).connected;
+            return elsewhere ? null : peer(member).failure;
         }
         if (!learner.serving()) {
             return "synchronising";
@@ -382,8 +390,8 @@ final class MemberMonitor {
             LearnerStatus learner = learners.get(member);
             String problem;
             if (isLeading()) {
-                problem = problemOf(peer, learner);
-            } else if (isLearning() && member == role.leader()) {
+                problem = problemOf(member, learner);
+            } else if (isLearning() && member == master) {
                 problem = peer.lost ? NO_ANSWER : null;
             } else {
                 boolean reachable = isServing() ? peer.connected : isReachable(peer);

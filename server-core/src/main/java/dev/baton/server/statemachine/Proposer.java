@@ -17,6 +17,7 @@ import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.CreateSession;
+import dev.baton.wire.op.Delete;
 import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpRequest;
 import java.util.ArrayDeque;
@@ -67,6 +68,7 @@ final class Proposer {
 
     private final ArrayDeque<Waiting> ofLearners = new ArrayDeque<>();
     private final Map<Long, Long> bytesOfLearners = new HashMap<>();
+    private final ObserverWrites ofObservers = new ObserverWrites();
 
     Proposer(ServerContext context, TxnPreparer preparer, LocalSessions locals) {
         this.context = context;
@@ -97,6 +99,7 @@ final class Proposer {
         blocked.clear();
         ofLearners.clear();
         bytesOfLearners.clear();
+        ofObservers.clear();
     }
 
     /** Takes a connection for whose writes there is room again. */
@@ -269,7 +272,7 @@ final class Proposer {
      * here.
      */
     void request(long learner, PeerMessage.Request request) {
-        if (ofLearners.isEmpty() && !isFull()) {
+        if (ofLearners.isEmpty() && hasRoomForLearners()) {
             take(learner, request);
         } else if (bytesOfLearners.getOrDefault(learner, 0L) < 2L * context.limits.proposalBytesMax()) {
             ofLearners.add(new Waiting(learner, request));
@@ -288,7 +291,7 @@ final class Proposer {
 
     /** Continues with learners' requests that waited for room. */
     void resumeLearners() {
-        while (!ofLearners.isEmpty() && !isFull()) {
+        while (!ofLearners.isEmpty() && hasRoomForLearners()) {
             Waiting next = ofLearners.remove();
             long size = sizeOf(next.request());
             bytesOfLearners.computeIfPresent(next.learner(), (id, sum) -> sum == size ? null : sum - size);
@@ -296,7 +299,35 @@ final class Proposer {
         }
     }
 
+    /** Returns whether a learner's request can go on. On a follower, observers have room beside its own clients. */
+    private boolean hasRoomForLearners() {
+        return context.isLeading() ? !isFull() : ofObservers.bytes() < context.limits.proposalBytesMax() / 2;
+    }
+
+    /**
+     * Passes the request of an observer to the leader. The leader takes this follower for the owner of the session, so
+     * it cannot see a move between this follower and its observers. A request from the former owner must not take effect
+     * after later ones. The observer waits for a transaction, so the leader gets a write that always fails instead. The
+     * same holds for a request that is no write.
+     */
+    private void relay(long observer, PeerMessage.Request request) {
+        Session<ClientConnection> session = context.sessions.find(request.sessionId());
+        boolean moved = session != null && session.owner() != observer;
+        OpCode op = OpCode.of(request.opCode());
+        boolean write = op == OpCode.CREATE_SESSION
+                || op != null && op.isWrite() && op.spec().topLevel();
+        PeerMessage.Request sent = write && !moved
+                ? request
+                : messageOf(request.sessionId(), request.cxid(), new Delete.Request("/", -1), request.identities());
+        ofObservers.add(sent.sessionId(), sent.cxid(), sizeOf(sent));
+        context.zab.forward(sent);
+    }
+
     private void take(long learner, PeerMessage.Request request) {
+        if (!context.isLeading()) {
+            relay(learner, request);
+            return;
+        }
         List<AclId> ids = request.identities();
         Identities who = Identities.forwarded(ids == null ? List.of() : ids);
         context.counters.writeCount++;
@@ -399,6 +430,7 @@ final class Proposer {
      */
     @Nullable
     PendingWrite pollForwarded(TxnHeader txn) {
+        ofObservers.applied(txn);
         if (!isFromHere(txn) || queue.stream().noneMatch(write -> isOrigin(write, txn))) {
             return null;
         }

@@ -379,10 +379,11 @@ public final class Server implements PeerListener {
         }
     }
 
-    /** Drops the snapshot and the waiting writes of a learner whose connection has closed. */
+    /** Drops the snapshot and the waiting requests of a learner whose connection has closed. */
     private void forget(long learner) {
         treeSender.forget(learner);
         service.proposer.forget(learner);
+        service.sessionManager.forget(learner);
     }
 
     // ---- operators ----

@@ -10,6 +10,7 @@ import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.verify.Verify;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.SessionTouch;
+import dev.baton.server.zab.TransitionReason;
 import dev.baton.wire.session.ConnectRequest;
 import dev.baton.wire.session.ConnectResponse;
 import java.util.ArrayDeque;
@@ -26,8 +27,23 @@ import org.jspecify.annotations.Nullable;
  * @protocol client-wire.md#3-connect
  */
 final class SessionManager {
-    /** A connection that waits for the leader's reply about its session. */
-    private record PendingRevalidation(long sessionId, ClientConnection connection) {}
+    /** The most revalidations that wait on a follower before it refuses those of observers. */
+    private static final int REVALIDATIONS_MAX = 100_000;
+
+    private static final long NO_OBSERVER = -1;
+
+    /** A connection or an observer that waits for the leader's reply about a session. */
+    private static final class PendingRevalidation {
+        final PeerMessage.Revalidate request;
+        final @Nullable ClientConnection connection;
+        long observer;
+
+        PendingRevalidation(PeerMessage.Revalidate request, @Nullable ClientConnection connection, long observer) {
+            this.request = request;
+            this.connection = connection;
+            this.observer = observer;
+        }
+    }
 
     /** A handshake that arrived while the leadership moved. */
     private record DelayedHandshake(ClientConnection connection, ConnectRequest request) {}
@@ -204,14 +220,54 @@ final class SessionManager {
         Session<ClientConnection> session = context.sessions.find(message.sessionId());
         boolean valid = session != null && !session.closing() && !session.local();
         if (session != null && valid) {
-            ClientConnection here = session.connection();
-            if (here != null) {
-                context.connections.end(here, false, CloseReason.SESSION_MOVED);
-            }
-            session.setOwner(learner);
-            context.sessions.renegotiate(session, message.timeoutMillis(), context.nowNanos);
+            moveTo(learner, session, message.timeoutMillis());
         }
         return new PeerMessage.Revalidated(message.sessionId(), valid);
+    }
+
+    private void moveTo(long learner, Session<ClientConnection> session, int timeoutMillis) {
+        ClientConnection here = session.connection();
+        if (here != null) {
+            context.connections.end(here, false, CloseReason.SESSION_MOVED);
+        }
+        session.setOwner(learner);
+        context.sessions.renegotiate(session, timeoutMillis, context.nowNanos);
+    }
+
+    /** Asks the leader about a session that a client resumes at an observer of this follower. */
+    void relay(long observer, PeerMessage.Revalidate message) {
+        if (awaitingRevalidation.size() < REVALIDATIONS_MAX) {
+            askLeader(new PendingRevalidation(message, null, observer));
+        } else {
+            context.zab.disconnect(observer, TransitionReason.TOO_MANY_WRITES);
+        }
+    }
+
+    private void askLeader(PendingRevalidation pending) {
+        awaitingRevalidation.add(pending);
+        context.zab.forward(pending.request);
+    }
+
+    /** Keeps the replies for a closed connection of an observer away from its next connection. */
+    void forget(long observer) {
+        for (PendingRevalidation pending : awaitingRevalidation) {
+            if (pending.observer == observer) {
+                pending.observer = NO_OBSERVER;
+            }
+        }
+    }
+
+    /** Passes the leader's reply to an observer, which owns a live session from now on. */
+    private void replyToObserver(PendingRevalidation asked, PeerMessage.Revalidated reply) {
+        if (reply.valid()) {
+            int timeoutMillis = asked.request.timeoutMillis();
+            Session<ClientConnection> session = context.sessions.find(reply.sessionId());
+            if (session == null) {
+                session = context.sessions.open(reply.sessionId(), timeoutMillis, context.nowNanos);
+            }
+            moveTo(asked.observer, session, timeoutMillis);
+        }
+        context.zab.reply(asked.observer, reply);
     }
 
     /** Returns the sessions whose clients have shown this learner since the last call that they live. */
@@ -228,8 +284,16 @@ final class SessionManager {
                 .toList();
     }
 
-    /** Records the sessions whose clients a learner has heard. */
+    /**
+     * Records the sessions whose clients a learner has heard. A follower reports them to the leader. It leaves out
+     * unknown sessions, so an observer cannot fill its memory.
+     */
     void touched(List<SessionTouch> touches) {
+        if (!context.isLeading()) {
+            context.zab.touch(touches.stream()
+                    .filter(touch -> context.tree.sessions().contains(touch.sessionId()))
+                    .toList());
+        }
         for (SessionTouch touch : touches) {
             Session<ClientConnection> session = context.sessions.find(touch.sessionId());
             if (session != null) {
@@ -245,7 +309,11 @@ final class SessionManager {
      */
     @Nullable
     ClientConnection revalidated(PeerMessage.Revalidated reply) {
-        ClientConnection connection = takeAwaitingRevalidation(reply.sessionId());
+        PendingRevalidation asked = takeAwaitingRevalidation(reply.sessionId());
+        if (asked != null && asked.observer != NO_OBSERVER) {
+            replyToObserver(asked, reply);
+        }
+        ClientConnection connection = asked == null ? null : asked.connection;
         if (connection == null || connection.ended()) {
             return null;
         }
@@ -261,12 +329,12 @@ final class SessionManager {
         return connection;
     }
 
-    private @Nullable ClientConnection takeAwaitingRevalidation(long sessionId) {
+    private @Nullable PendingRevalidation takeAwaitingRevalidation(long sessionId) {
         for (Iterator<PendingRevalidation> each = awaitingRevalidation.iterator(); each.hasNext(); ) {
             PendingRevalidation next = each.next();
-            if (next.sessionId() == sessionId) {
+            if (next.request.sessionId() == sessionId) {
                 each.remove();
-                return next.connection();
+                return next;
             }
         }
         return null;
@@ -328,8 +396,8 @@ final class SessionManager {
             resumed(connection, session);
         } else if (proved && !context.isLeading()) {
             connection.state = ClientConnection.State.CONNECTING;
-            awaitingRevalidation.add(new PendingRevalidation(id, connection));
-            context.zab.forward(new PeerMessage.Revalidate(id, connection.timeoutMillis));
+            askLeader(new PendingRevalidation(
+                    new PeerMessage.Revalidate(id, connection.timeoutMillis), connection, NO_OBSERVER));
         } else if (!proved || session == null || session.closing()) {
             refuse(connection, id, session != null);
         } else {

@@ -1,6 +1,7 @@
 package dev.baton.server.zab;
 
 import dev.baton.server.quorum.QuorumVerifier;
+import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.Zxid;
 import java.util.Collection;
@@ -11,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The learners that are connected to the leader, in the order of their numbers. */
+/** The learners that are connected to the leader or to an observer master, in the order of their numbers. */
 final class ConnectedLearners {
     private final ZabContext context;
     private final SortedMap<Long, LearnerProgress> byId = new TreeMap<>();
@@ -99,6 +100,11 @@ final class ConnectedLearners {
             }
             guard.confirm(guard.id());
         }
+        reportConfirmed(epoch, guard.id());
+    }
+
+    /** Sends the confirmed identity to the serving learners that do not have it yet. */
+    void reportConfirmed(long epoch, EnsembleId confirmed) {
         for (LearnerProgress learner : byId.values()) {
             if (!learner.ensembleConfirmed
                     && learner.stage == LearnerProgress.Stage.SERVING
@@ -110,7 +116,7 @@ final class ConnectedLearners {
                                 Zxid.start(epoch),
                                 PeerMessage.LearnerInfo.PROTOCOL_VERSION,
                                 learner.features,
-                                guard.id()));
+                                confirmed));
             }
         }
     }

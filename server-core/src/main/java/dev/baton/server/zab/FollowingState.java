@@ -1,6 +1,7 @@
 package dev.baton.server.zab;
 
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.zab.ReadIndexTracker.PendingSync;
 import dev.baton.server.zab.discovery.EpochAgreement;
 import dev.baton.server.zab.election.Election;
 import dev.baton.server.zab.election.ElectionResult;
@@ -19,7 +20,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows one leader, as a voter or an observer.
+ * Follows one leader, as a voter or an observer. An observer can do that through a follower, its observer master, which
+ * then sends all messages of the leader.
  *
  * <p>The storage thread keeps an order that protects the data in a crash. It first writes the entries that this member
  * lacked, and then the current epoch. Only then does this member acknowledge NEWLEADER. So a member that has the epoch
@@ -40,16 +42,29 @@ final class FollowingState implements RoleState {
         SERVING
     }
 
+    /** The most syncs that wait here before this follower refuses those of observers. */
+    private static final int SYNCS_MAX = 100_000;
+
     private final ZabContext context;
     private final TransitionReason entered;
     private final long leader;
     private final boolean observer;
 
+    /** The member at the other end of the connection: the leader, or an observer master. */
+    private final long master;
+
+    /** The epoch of the leader, as the election has reported it. */
+    private final long electedEpoch;
+
     /** Whether this member acknowledges nothing, because it has promised a later epoch to another leader. */
     private final boolean withoutVote;
 
     private final Map<Long, SessionTouch> touched = new LinkedHashMap<>();
-    private final ArrayDeque<PeerMessage.Request> pendingSyncs = new ArrayDeque<>();
+    private final ArrayDeque<PendingSync> pendingSyncs = new ArrayDeque<>();
+
+    /** Serves observers while this member serves as a follower. Null without {@code observerMasterPort}. */
+    private @Nullable ObserverMaster observerMaster;
+
     private Stage stage = Stage.CONNECTING;
     private SyncBuffer buffer = SyncBuffer.behind(Zxid.NONE);
     private boolean snapshotAwaited;
@@ -87,41 +102,55 @@ final class FollowingState implements RoleState {
         this.designated = result.leader();
         this.observer = result.role() == PeerState.OBSERVING;
         this.withoutVote = context.takeWithoutVote(leader);
+        this.master = observer ? context.chooseMaster(leader) : leader;
+        this.electedEpoch = result.vote().peerEpoch();
+    }
+
+    long master() {
+        return master;
+    }
+
+    @Nullable
+    ObserverMaster observerMaster() {
+        return observerMaster;
     }
 
     @Override
     public void enter(long nowNanos) {
         context.role(role(), ZabPhase.DISCOVERY, leader, 0, entered);
         connectUntil = nowNanos + context.config.initLimitNanos();
-        giveUpAt = connectUntil;
+        // Other followers can replace an observer master that does not answer.
+        giveUpAt = master == leader ? connectUntil : nowNanos + context.config.tickNanos();
         connect();
     }
 
     private void connect() {
         attempts++;
         retryAt = Election.NEVER;
-        context.ready.add(new PeerCommand.Connect(leader));
+        context.ready.add(new PeerCommand.Connect(master, master == leader ? 0 : context.config.observerMasterPort()));
     }
 
     @Override
     public void exit(TransitionReason reason) {
         if (stage == Stage.CONNECTING) {
             // Cancels the attempt to connect, since its outcome no longer matters.
-            context.close(leader, reason);
+            context.close(master, reason);
         }
     }
 
     @Override
     public void onPeerUp(long nowNanos, long peer) {
-        if (peer != leader) {
-            context.disconnect(peer, TransitionReason.NOT_LEADING);
+        if (peer != master) {
+            if (observerMaster == null) {
+                context.disconnect(peer, TransitionReason.NOT_LEADING);
+            }
             return;
         }
         stage = Stage.INTRODUCED;
         attempts = ZabConfig.CONNECT_ATTEMPTS;
         giveUpAt = nowNanos + context.config.initLimitNanos();
         context.send(
-                leader,
+                master,
                 new PeerMessage.LearnerInfo(
                         observer || withoutVote,
                         Zxid.start(context.acceptedEpoch()),
@@ -139,10 +168,11 @@ final class FollowingState implements RoleState {
 
     @Override
     public void onPeerDown(long nowNanos, long peer) {
-        if (peer != leader) {
-            return;
-        }
-        if (mayAcceptLater(nowNanos)) {
+        if (peer != master) {
+            if (observerMaster != null) {
+                observerMaster.observers().remove(peer);
+            }
+        } else if (master == leader && mayAcceptLater(nowNanos)) {
             stage = Stage.CONNECTING;
             retryAt = nowNanos + ZabConfig.CONNECT_RETRY_NANOS;
         } else {
@@ -189,9 +219,36 @@ final class FollowingState implements RoleState {
 
     @Override
     public boolean onMessage(long nowNanos, long from, PeerMessage message) {
-        if (from != leader || context.isLeaving()) {
+        if (context.isLeaving()) {
             return false;
         }
+        boolean forServer =
+                from == master ? onMasterMessage(nowNanos, message) : onObserverMessage(nowNanos, from, message);
+        if (observerMaster != null) {
+            // This also sends a new configuration before this member leaves because of it.
+            observerMaster.advance(nowNanos);
+        }
+        return forServer;
+    }
+
+    private boolean onObserverMessage(long nowNanos, long from, PeerMessage message) {
+        ObserverMaster serving = observerMaster;
+        if (serving == null || !serving.onMessage(nowNanos, from, message)) {
+            return false;
+        }
+        LearnerProgress sender = serving.observers().find(from);
+        if (sender != null && message instanceof PeerMessage.Request request && request.isSync()) {
+            if (pendingSyncs.size() + sender.syncsOwed.size() < SYNCS_MAX) {
+                pendingSyncs.add(new PendingSync(sender, request));
+                context.send(master, request);
+            } else {
+                serving.drop(from, TransitionReason.TOO_MANY_WRITES);
+            }
+        }
+        return LeadingState.isForServer(message);
+    }
+
+    private boolean onMasterMessage(long nowNanos, PeerMessage message) {
         if (giveUpAt != Election.NEVER) {
             giveUpAt = nowNanos + toleratedSilence();
         }
@@ -203,7 +260,7 @@ final class FollowingState implements RoleState {
             case SERVING -> onServingMessage(message);
         };
         if (!allowed) {
-            context.trace("leader " + leader + " sent " + message + " in stage " + stage + " with log end "
+            context.trace("leader " + master + " sent " + message + " in stage " + stage + " with log end "
                     + Zxid.format(context.log.last()));
             context.leave(TransitionReason.PROTOCOL_VIOLATION);
         }
@@ -217,6 +274,11 @@ final class FollowingState implements RoleState {
         leaderFeatures = info.features() & context.config.features();
         ensemble = info.ensemble();
         epoch = info.epoch();
+        if (master != leader && epoch != electedEpoch) {
+            // The follower may have another leader than the elected one. The next election tells which one it is.
+            context.leave(TransitionReason.EPOCH_OVERTAKEN);
+            return true;
+        }
         if (context.guard.mustNotFollow(ensemble)) {
             return keepData("ensemble " + ensemble);
         }
@@ -239,18 +301,23 @@ final class FollowingState implements RoleState {
             boolean counts = context.election.histories().counts(context.self());
             int current = counts ? (int) context.currentEpoch() : PeerMessage.AckEpoch.NOT_A_PROMISE;
             long promise = context.setEpochs(epoch, context.currentEpoch());
-            context.sendAfter(promise, leader, new PeerMessage.AckEpoch(current, context.log.last()));
+            context.sendAfter(promise, master, new PeerMessage.AckEpoch(current, context.log.last()));
         } else {
-            context.send(leader, new PeerMessage.AckEpoch(PeerMessage.AckEpoch.NOT_A_PROMISE, context.log.last()));
+            context.send(master, new PeerMessage.AckEpoch(PeerMessage.AckEpoch.NOT_A_PROMISE, context.log.last()));
         }
         stage = Stage.PROMISED;
         context.role(role(), ZabPhase.SYNCHRONIZATION, leader, epoch, TransitionReason.PROGRESS);
         return true;
     }
 
-    /** Leaves a leader that would replace transactions of this member that it does not know. */
+    /**
+     * Leaves a leader that would replace transactions of this member that it does not know. For an observer master this
+     * is no error, since it can be behind the leader.
+     */
     private boolean keepData(String whose) {
-        context.guard.reportKept(leader, whose);
+        if (master == leader) {
+            context.guard.reportKept(leader, whose);
+        }
         context.guard.refuse(leader);
         context.leave(TransitionReason.DATA_KEPT);
         return true;
@@ -372,7 +439,7 @@ final class FollowingState implements RoleState {
         context.guard.follow(ensemble);
         buffer.takeCommitted().forEach(context::append);
         long adopted = context.setEpochs(context.acceptedEpoch(), epoch);
-        context.sendAfter(adopted, leader, new PeerMessage.Ack(Zxid.start(epoch)));
+        context.sendAfter(adopted, master, new PeerMessage.Ack(Zxid.start(epoch)));
         acknowledged = context.log.last();
         stage = Stage.SYNCED;
     }
@@ -386,8 +453,12 @@ final class FollowingState implements RoleState {
         buffer.takeRest().forEach(context::append);
         context.guard.onServing();
         caughtUpAt = context.log.last();
-        // A leader of Apache ZooKeeper does not report this itself.
-        context.election.histories().report(leader, new HistoryEnd(epoch, 0));
+        if (master == leader) {
+            // A leader of Apache ZooKeeper does not report this itself.
+            context.election.histories().report(leader, new HistoryEnd(epoch, 0));
+        } else {
+            context.trace("this observer follows leader " + leader + " through member " + master);
+        }
         context.established(epoch);
         context.role(role(), ZabPhase.BROADCAST, leader, epoch, TransitionReason.PROGRESS);
         context.log.commit(Math.max(history, Math.min(buffer.committed(), context.log.last())));
@@ -395,6 +466,9 @@ final class FollowingState implements RoleState {
             context.activate(leaderConfiguration);
         }
         activateCommitted();
+        if (!observer && context.config.observerMasterPort() != 0) {
+            observerMaster = new ObserverMaster(context, epoch, ensemble);
+        }
         return true;
     }
 
@@ -409,6 +483,9 @@ final class FollowingState implements RoleState {
         EnsembleConfig pending = context.pending();
         if (pending != null && context.log.committed() >= pending.version()) {
             context.activate(pending);
+            if (observerMaster != null) {
+                observerMaster.onActivated(pending.version(), designated);
+            }
         }
         boolean leads = context.active().isVoter(designated);
         boolean observes = context.isObserver();
@@ -436,6 +513,9 @@ final class FollowingState implements RoleState {
             case SYNC -> onSyncReply();
             case LEADER_INFO -> {
                 context.guard.confirm(((PeerMessage.LeaderInfo) message).ensemble());
+                if (observerMaster != null) {
+                    observerMaster.onConfirmed(context.guard.id());
+                }
                 yield true;
             }
             case REVALIDATED, NEW_LEADER, UP_TO_DATE -> true;
@@ -484,18 +564,23 @@ final class FollowingState implements RoleState {
     }
 
     private boolean pong(PeerMessage.Ping ping) {
-        context.send(leader, new PeerMessage.Pong(ping.zxid(), List.copyOf(touched.values())));
+        context.send(master, new PeerMessage.Pong(ping.zxid(), List.copyOf(touched.values())));
         touched.clear();
         return true;
     }
 
     private boolean onSyncReply() {
-        PeerMessage.Request request = pendingSyncs.poll();
-        if (request == null) {
+        PendingSync sync = pendingSyncs.poll();
+        if (sync == null) {
             return false;
         }
         // The leader sent everything that it had committed before this reply.
-        context.answerSync(request, context.log.committed());
+        LearnerProgress sender = sync.learner();
+        if (sender == null) {
+            context.answerSync(sync.request(), context.log.committed());
+        } else {
+            sender.syncsOwed.add(context.log.committed());
+        }
         return true;
     }
 
@@ -513,9 +598,9 @@ final class FollowingState implements RoleState {
             return;
         }
         if (PeerFeatures.has(leaderFeatures, PeerFeatures.CUMULATIVE)) {
-            context.send(leader, new PeerMessage.Ack(durable));
+            context.send(master, new PeerMessage.Ack(durable));
         } else {
-            entriesBetween(acknowledged, durable).forEach(zxid -> context.send(leader, new PeerMessage.Ack(zxid)));
+            entriesBetween(acknowledged, durable).forEach(zxid -> context.send(master, new PeerMessage.Ack(zxid)));
         }
         acknowledged = durable;
     }
@@ -533,15 +618,15 @@ final class FollowingState implements RoleState {
     /** Asks the leader to confirm the sync of a local client. */
     void sync(PeerMessage.Request request) {
         if (stage == Stage.SERVING) {
-            pendingSyncs.add(request);
-            context.send(leader, request);
+            pendingSyncs.add(new PendingSync(null, request));
+            context.send(master, request);
         }
     }
 
     /** Sends a message of the server to the leader, if this member serves. */
     void forward(PeerMessage message) {
         if (stage == Stage.SERVING) {
-            context.send(leader, message);
+            context.send(master, message);
         }
     }
 
@@ -555,7 +640,7 @@ final class FollowingState implements RoleState {
      * part, the leader waits for this member, so there is no limit.
      */
     void onSnapshotProgress(long nowNanos, long peer, boolean complete) {
-        if (snapshotAwaited && peer == leader) {
+        if (snapshotAwaited && peer == master) {
             giveUpAt = complete ? Election.NEVER : nowNanos + context.config.initLimitNanos();
         }
     }
@@ -565,7 +650,7 @@ final class FollowingState implements RoleState {
      * 3642).
      */
     void onSnapshotReceived(long nowNanos, long peer, long zxid) {
-        if (!snapshotAwaited || peer != leader) {
+        if (!snapshotAwaited || peer != master) {
             return;
         }
         giveUpAt = nowNanos + context.config.initLimitNanos();
@@ -579,15 +664,17 @@ final class FollowingState implements RoleState {
     @Override
     public void onDeadline(long nowNanos) {
         if (nowNanos >= giveUpAt) {
-            context.leaveSilent(leader);
+            context.leaveSilent(master);
         } else if (nowNanos >= retryAt) {
             connect();
+        } else if (observerMaster != null) {
+            observerMaster.onDeadline(nowNanos);
         }
     }
 
     @Override
     public long deadlineNanos() {
-        return Math.min(giveUpAt, retryAt);
+        return Math.min(giveUpAt, observerMaster == null ? retryAt : observerMaster.deadlineNanos());
     }
 
     private PeerState role() {

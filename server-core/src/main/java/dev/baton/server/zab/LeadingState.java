@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  * ensemble has, and members without an identity would otherwise accept equal zxids for different transactions.
  */
 final class LeadingState implements RoleState {
-    private static final int SYNC_OP = 9;
-
     private final ZabContext context;
     private final TransitionReason entered;
     private final ConnectedLearners learners;
@@ -179,16 +177,17 @@ final class LeadingState implements RoleState {
         if (!allowed) {
             context.trace("learner " + learner + " sent " + message);
             drop(from, TransitionReason.PROTOCOL_VIOLATION);
-        } else if (message instanceof PeerMessage.Request request && request.opCode() == SYNC_OP) {
+        } else if (message instanceof PeerMessage.Request request && request.isSync()) {
             ask(learner, request);
         }
         advance(nowNanos);
         return allowed && isForServer(message);
     }
 
-    private static boolean isForServer(PeerMessage message) {
+    /** Returns whether the server must act on a valid message of a learner. */
+    static boolean isForServer(PeerMessage message) {
         return switch (message.kind()) {
-            case REQUEST -> ((PeerMessage.Request) message).opCode() != SYNC_OP;
+            case REQUEST -> !((PeerMessage.Request) message).isSync();
             case PONG -> !((PeerMessage.Pong) message).touched().isEmpty();
             case REVALIDATE -> true;
             default -> false;
@@ -273,14 +272,9 @@ final class LeadingState implements RoleState {
     }
 
     private void sendPending(LearnerStream open, long nowNanos) {
-        boolean allFollow = true;
-        for (LearnerProgress learner : learners.all()) {
-            allFollow &= open.sendPending(learner, nowNanos);
-        }
-        if (!allFollow) {
-            List.copyOf(learners.all()).stream()
-                    .filter(learner -> !open.canFollow(learner))
-                    .forEach(learner -> drop(learner.id, TransitionReason.FELL_BEHIND));
+        List<LearnerProgress> behind = open.sendPending(learners, nowNanos);
+        if (!behind.isEmpty()) {
+            behind.forEach(learner -> drop(learner.id, TransitionReason.FELL_BEHIND));
         }
     }
 
@@ -479,14 +473,6 @@ final class LeadingState implements RoleState {
         if (phase == ZabPhase.BROADCAST) {
             ask(null, request);
             advance(nowNanos);
-        }
-    }
-
-    /** Sends a message of the server to a learner, if the learner has the history. */
-    void reply(long peer, PeerMessage message) {
-        LearnerProgress learner = learners.find(peer);
-        if (learner != null && learner.isSynced()) {
-            context.send(peer, message);
         }
     }
 

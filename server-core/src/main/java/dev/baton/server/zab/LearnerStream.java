@@ -127,12 +127,23 @@ final class LearnerStream {
         sendPending(learner, nowNanos);
     }
 
+    /** Sends each learner as much as it may get now. Returns those that need entries which have left the window. */
+    List<LearnerProgress> sendPending(ConnectedLearners learners, long nowNanos) {
+        boolean allFollow = true;
+        for (LearnerProgress learner : learners.all()) {
+            allFollow &= sendPending(learner, nowNanos);
+        }
+        return allFollow
+                ? List.of()
+                : learners.all().stream().filter(learner -> !canFollow(learner)).toList();
+    }
+
     /**
      * Sends as much as the learner may get now.
      *
      * @return false if the window no longer has the entries that the learner needs next
      */
-    boolean sendPending(LearnerProgress learner, long nowNanos) {
+    private boolean sendPending(LearnerProgress learner, long nowNanos) {
         if (!canFollow(learner)) {
             return false;
         }
@@ -166,7 +177,7 @@ final class LearnerStream {
      * Returns whether the window still has the entries that the learner needs next, or the learner needs none at the
      * moment.
      */
-    boolean canFollow(LearnerProgress learner) {
+    private boolean canFollow(LearnerProgress learner) {
         return !learner.streams() || learner.congested || firstNeeded(learner) >= context.log.windowFloor();
     }
 

@@ -36,8 +36,15 @@ public sealed interface PeerCommand {
     /**
      * Open a quorum connection to this member. {@code Server.peerUp} or {@code Server.peerDown} reports the
      * result.
+     *
+     * @param port the member's port for observers, or 0 for the quorum port in its entry
      */
-    record Connect(long peer) implements PeerCommand {
+    record Connect(long peer, int port) implements PeerCommand {
+        /** Connects to the quorum port. */
+        public Connect(long peer) {
+            this(peer, 0);
+        }
+
         @Override
         public Kind kind() {
             return Kind.CONNECT;

@@ -265,6 +265,13 @@ public sealed interface PeerMessage {
             int opCode,
             byte[] body,
             @Nullable List<AclId> identities) implements PeerMessage {
+        private static final int SYNC_OP = 9;
+
+        /** Returns whether the reply is a {@link Sync}. The reply to any other request is a transaction. */
+        boolean isSync() {
+            return opCode == SYNC_OP;
+        }
+
         @Override
         public Kind kind() {
             return Kind.REQUEST;

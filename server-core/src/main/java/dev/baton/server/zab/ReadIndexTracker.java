@@ -16,7 +16,7 @@ final class ReadIndexTracker {
      *     match replies to requests by counting. So the leader must never reply on a later connection of the same
      *     learner
      */
-    private record PendingSync(@Nullable LearnerProgress learner, PeerMessage.Request request) {}
+    record PendingSync(@Nullable LearnerProgress learner, PeerMessage.Request request) {}
 
     private final ZabContext context;
     private final ConnectedLearners learners;

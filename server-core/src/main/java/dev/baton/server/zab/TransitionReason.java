@@ -30,7 +30,7 @@ public enum TransitionReason {
     DATA_KEPT,
     /** A learner needs entries that are not in memory any more. */
     FELL_BEHIND,
-    /** A learner has forwarded more writes than the leader keeps for it. */
+    /** A learner has forwarded more requests than the leader or its observer master keeps for it. */
     TOO_MANY_WRITES,
     /** A learner has a later configuration than the leader. */
     CONFIG_TOO_NEW,

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param newEnsembleId the identity that this member gives to an ensemble that has none, if it is the leader; 0 for
  *     none
  * @param isStandalone whether the server serves alone. Its configuration then has one voter without an address
+ * @param observerMasterPort the port at which followers serve observers; 0 if observers connect to the leader
  */
 public record ZabConfig(
         long self,
@@ -31,7 +32,8 @@ public record ZabConfig(
         long counterMax,
         @Nullable Reconfiguration reconfiguration,
         long newEnsembleId,
-        boolean isStandalone) {
+        boolean isStandalone,
+        int observerMasterPort) {
     /**
      * How the configuration changes.
      *
@@ -109,7 +111,8 @@ public record ZabConfig(
                 Zxid.COUNTER_MAX - 1,
                 null,
                 0,
-                false);
+                false,
+                0);
     }
 
     /** Returns the settings of a standalone server: an ensemble of one that never elects and keeps no entries for learners. */
@@ -124,7 +127,8 @@ public record ZabConfig(
                 Long.MAX_VALUE,
                 null,
                 0,
-                true);
+                true,
+                0);
     }
 
     /** Returns a copy with another configuration in force. */
@@ -139,7 +143,8 @@ public record ZabConfig(
                 counterMax,
                 reconfiguration,
                 newEnsembleId,
-                isStandalone);
+                isStandalone,
+                observerMasterPort);
     }
 
     public ZabConfig withElection(ElectionSettings settings) {
@@ -153,7 +158,8 @@ public record ZabConfig(
                 counterMax,
                 reconfiguration,
                 newEnsembleId,
-                isStandalone);
+                isStandalone,
+                observerMasterPort);
     }
 
     public ZabConfig withWindow(WindowLimits limits) {
@@ -167,7 +173,8 @@ public record ZabConfig(
                 counterMax,
                 reconfiguration,
                 newEnsembleId,
-                isStandalone);
+                isStandalone,
+                observerMasterPort);
     }
 
     public ZabConfig withFeatures(int bits) {
@@ -181,7 +188,8 @@ public record ZabConfig(
                 counterMax,
                 reconfiguration,
                 newEnsembleId,
-                isStandalone);
+                isStandalone,
+                observerMasterPort);
     }
 
     public ZabConfig withCounterMax(long max) {
@@ -195,7 +203,8 @@ public record ZabConfig(
                 max,
                 reconfiguration,
                 newEnsembleId,
-                isStandalone);
+                isStandalone,
+                observerMasterPort);
     }
 
     /** Returns a copy with a configuration that may change. */
@@ -210,7 +219,8 @@ public record ZabConfig(
                 counterMax,
                 changes,
                 newEnsembleId,
-                isStandalone);
+                isStandalone,
+                observerMasterPort);
     }
 
     /**
@@ -248,7 +258,8 @@ public record ZabConfig(
                 counterMax,
                 reconfiguration,
                 id,
-                isStandalone);
+                isStandalone,
+                observerMasterPort);
     }
 
     /** Returns a copy with a limit for silence that is shorter than the limit for acknowledgements. */
@@ -263,7 +274,24 @@ public record ZabConfig(
                 counterMax,
                 reconfiguration,
                 newEnsembleId,
-                isStandalone);
+                isStandalone,
+                observerMasterPort);
+    }
+
+    /** Returns a copy with which a follower serves observers at this port, and an observer connects to it. */
+    public ZabConfig withObserverMasterPort(int port) {
+        return new ZabConfig(
+                self,
+                ensembleConfig,
+                timing,
+                election,
+                window,
+                features,
+                counterMax,
+                reconfiguration,
+                newEnsembleId,
+                isStandalone,
+                port);
     }
 
     public long tickNanos() {

@@ -14,6 +14,7 @@ import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.ReplicaLog;
 import dev.baton.server.zab.log.Zxid;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -31,6 +32,9 @@ final class ZabContext {
 
     /** Stands for no leader. */
     static final long NOBODY = -1;
+
+    /** The number of followers that an observer tries in a row before it tries the leader. */
+    private static final int MASTER_ATTEMPTS = 6;
 
     final ZabConfig config;
     final Ready ready;
@@ -71,6 +75,11 @@ final class ZabContext {
     long snapshotSyncCount;
 
     long logSyncCount;
+
+    /** How often this observer has chosen a follower: since it last served, and since its start. */
+    private int masterAttempts;
+
+    private long masterTurns;
 
     private long acceptedEpoch;
     private long currentEpoch;
@@ -319,6 +328,7 @@ final class ZabContext {
      * Records that this member has the history of an established leader on its disk, and reports it to the other members.
      */
     void established(long epoch) {
+        masterAttempts = 0;
         election.established(epoch);
         reportCommitted();
         guard.keepReports();
@@ -468,6 +478,22 @@ final class ZabContext {
         boolean without = leader == overtakenLeader;
         overtakenLeader = NOBODY;
         return without;
+    }
+
+    /**
+     * Returns the member from which this observer learns next. The followers take turns, and each observer begins with
+     * another one. The result is the leader if there are no observer masters, or if several attempts have failed.
+     */
+    long chooseMaster(long leader) {
+        List<Long> followers = active.voters().stream()
+                .filter(voter -> voter != leader && voter != self())
+                .toList();
+        if (config.observerMasterPort() == 0 || followers.isEmpty() || masterAttempts == MASTER_ATTEMPTS) {
+            masterAttempts = 0;
+            return leader;
+        }
+        masterAttempts++;
+        return followers.get(Math.floorMod(self() + masterTurns++, followers.size()));
     }
 
     /** Leaves a leader that is silent although the connection is open. */

@@ -191,8 +191,12 @@ public final class ZabMachine {
 
     /** Records whether many bytes wait for a learner's connection. While they do, the leader sends nothing more. */
     public void congested(long peer, boolean congested) {
+        ObserverMaster master = observerMaster();
         if (role instanceof LeadingState leading) {
             leading.onCongestion(now(), peer, congested);
+            settle();
+        } else if (master != null) {
+            master.onCongestion(now(), peer, congested);
             settle();
         }
     }
@@ -204,8 +208,12 @@ public final class ZabMachine {
      * @param ok false if the data are incomplete; the leader then closes the connection
      */
     public void transferEnded(long peer, long zxid, boolean ok) {
+        ObserverMaster master = observerMaster();
         if (role instanceof LeadingState leading) {
             leading.onTransferEnded(now(), peer, zxid, ok);
+            settle();
+        } else if (master != null) {
+            master.onTransferEnded(now(), peer, zxid, ok);
             settle();
         }
     }
@@ -240,10 +248,12 @@ public final class ZabMachine {
         }
     }
 
-    /** Sends a message to a learner. Drops it unless this member leads that learner. */
+    /** Sends a message to a learner. Drops it unless that learner has the history from this member. */
     public void reply(long learner, PeerMessage message) {
-        if (role instanceof LeadingState leading) {
-            leading.reply(learner, message);
+        ConnectedLearners all = connectedLearners();
+        LearnerProgress found = all == null ? null : all.find(learner);
+        if (found != null && found.isSynced()) {
+            context.send(learner, message);
         }
     }
 
@@ -378,17 +388,24 @@ public final class ZabMachine {
     }
 
     /**
-     * Returns the number of learners that this leader serves and that do not vote: observers, or members that joined as
+     * Returns the number of learners that this member serves and that do not vote: observers, or members that joined as
      * followers.
      */
     public int syncedCount(boolean observers) {
-        return role instanceof LeadingState leading ? leading.learners().countNonVoters(observers) : 0;
+        ConnectedLearners all = connectedLearners();
+        return all == null ? 0 : all.countNonVoters(observers);
     }
 
-    /** Returns the learners that are connected to this leader, by their numbers. */
+    /** Returns the member from which this learner receives the transactions, or -1 if it is no learner. */
+    public long master() {
+        return role instanceof FollowingState following ? following.master() : ZabContext.NOBODY;
+    }
+
+    /** Returns the learners that are connected to this leader or observer master, by their numbers. */
     public List<LearnerStatus> learners() {
-        return role instanceof LeadingState leading
-                ? leading.learners().all().stream()
+        ConnectedLearners all = connectedLearners();
+        return all != null
+                ? all.all().stream()
                         .map(learner -> learner.status(context.log.history(), now()))
                         .toList()
                 : List.of();
@@ -491,6 +508,18 @@ public final class ZabMachine {
 
     private long now() {
         return context.nowNanos();
+    }
+
+    private @Nullable ObserverMaster observerMaster() {
+        return role instanceof FollowingState following ? following.observerMaster() : null;
+    }
+
+    private @Nullable ConnectedLearners connectedLearners() {
+        if (role instanceof LeadingState leading) {
+            return leading.learners();
+        }
+        ObserverMaster master = observerMaster();
+        return master == null ? null : master.observers();
     }
 
     private LeadingState servingLeader() {

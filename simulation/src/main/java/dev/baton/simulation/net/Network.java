@@ -20,6 +20,9 @@ public final class Network {
     /** The port of members for learners. */
     public static final int QUORUM_PORT = 2888;
 
+    /** The port of followers for observers, in runs that use it. */
+    public static final int OBSERVER_PORT = 2191;
+
     /** The port of members for votes. */
     public static final int ELECTION_PORT = 3888;
 

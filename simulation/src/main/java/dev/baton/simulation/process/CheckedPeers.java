@@ -1,6 +1,7 @@
 package dev.baton.simulation.process;
 
 import dev.baton.server.driver.PeerConnections;
+import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.zab.EnsembleConfigChange;
 import dev.baton.server.zab.PeerCommand;
@@ -83,6 +84,11 @@ final class CheckedPeers implements PeerConnections {
                 }
             }
             case NEW_LEADER -> truncated = false;
+            case UP_TO_DATE -> {
+                if (server.stats().mode() == ServerView.Mode.FOLLOWER) {
+                    server.reached(CoveragePoint.OBSERVER_SERVED_BY_FOLLOWER);
+                }
+            }
             default -> {
                 // These messages are not counted.
             }

@@ -45,6 +45,8 @@ final class ServerProcess {
     /** Null for a standalone server. */
     private final @Nullable PeerNetwork peers;
 
+    private final int observerMasterPort;
+
     ServerProcess(SimServer server, ServerConfig config, ServerClock clock, Network network, SeededRandom random) {
         this.server = server;
         loop = new SimEventLoop(clock::nanoTime, server::onDefect);
@@ -64,6 +66,7 @@ final class ServerProcess {
                 new ClientSecurity(null, null, Map.of()));
         ZabConfig ensemble = config.ensemble();
         peers = ensemble == null ? null : peers(server, eventLoop, ensemble);
+        observerMasterPort = ensemble == null ? 0 : ensemble.observerMasterPort();
         driver.attach(new CheckedPeers(server, peers));
     }
 
@@ -104,6 +107,9 @@ final class ServerProcess {
                     driver.start();
                     if (peers != null) {
                         peers.start();
+                        if (observerMasterPort != 0) {
+                            peers.listenForObservers(new Endpoint("", observerMasterPort));
+                        }
                     }
                 })
                 .thenCompose(done -> clients.bind(new Endpoint("", Network.CLIENT_PORT)))

@@ -18,6 +18,7 @@ import dev.baton.simulation.client.Recipe;
 import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
+import dev.baton.simulation.net.Network;
 import dev.baton.simulation.operator.MemberPlan;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,16 +95,27 @@ public record SimOptions(
     /** Sessions begin as local sessions in one of this many runs. */
     private static final int LOCAL_SESSIONS_ONE_IN = 6;
 
+    /** In one of this many runs, two observers learn from followers. */
+    private static final int OBSERVER_MASTERS_ONE_IN = 8;
+
     /** Returns the options for this seed. */
     public static SimOptions draw(long seed) {
-        SimOptions options = drawWithoutChanges(seed);
+        boolean observerMasters = new SeededRandom(SeededRandom.mix(seed + 3)).oneIn(OBSERVER_MASTERS_ONE_IN);
+        SimOptions options = drawWithoutChanges(seed, observerMasters);
         SeededRandom random = new SeededRandom(SeededRandom.mix(seed + 2));
         if (random.oneIn(CHANGES_ONE_IN)) {
             options = options.withChanges(random);
         } else if (random.oneIn(PLAIN_MEMBERS_ONE_IN)) {
             options = options.withNodes(node -> random.oneIn(2) ? withPlainProtocol(node) : node);
         }
+        if (observerMasters && options.changes() == null) {
+            options = options.withNodes(SimOptions::withObserverMasterPort);
+        }
         return random.oneIn(LOCAL_SESSIONS_ONE_IN) ? options.withNodes(SimOptions::withLocalSessions) : options;
+    }
+
+    private static ServerConfig withObserverMasterPort(ServerConfig node) {
+        return node.withEnsemble(Objects.requireNonNull(node.ensemble()).withObserverMasterPort(Network.OBSERVER_PORT));
     }
 
     private static ServerConfig withPlainProtocol(ServerConfig node) {
@@ -120,10 +132,11 @@ public record SimOptions(
         return with(ensembleConfig, nodes.stream().map(change).toList(), changes);
     }
 
-    private static SimOptions drawWithoutChanges(long seed) {
+    private static SimOptions drawWithoutChanges(long seed, boolean observerMasters) {
         SeededRandom random = new SeededRandom(SeededRandom.mix(seed));
         int voters = random.of(List.of(1, 2, 3, 3, 3, 3, 4, 5, 5));
-        int observers = random.oneIn(4) ? 1 : 0;
+        int fewObservers = random.oneIn(4) ? 1 : 0;
+        int observers = observerMasters ? 2 : fewObservers;
         long tick = random.of(List.of(500L, 1_000L, 2_000L, 2_000L, 3_000L));
         EnsembleConfig ensembleConfig = ensembleConfig(random, voters, observers);
         List<ServerConfig> nodes = nodes(random, ensembleConfig, voters + observers, tick);

@@ -189,7 +189,7 @@ final class HostileMember implements Host {
             } else if (inSnapshot) {
                 int at = new String(bytes, position, left, StandardCharsets.ISO_8859_1).indexOf(SNAPSHOT_SIGNATURE);
                 return at < 0 ? QuorumFrames.INCOMPLETE : at + SNAPSHOT_SIGNATURE.length();
-            } else if (port.port() == Network.QUORUM_PORT) {
+            } else if (port.port() != Network.ELECTION_PORT) {
                 return QuorumFrames.packetBytes(bytes, position, received.size(), Integer.MAX_VALUE);
             }
             int length = Integer.BYTES + (left < Integer.BYTES ? 0 : new WireReader(bytes, position, left).readInt());

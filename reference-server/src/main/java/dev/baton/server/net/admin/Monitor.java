@@ -70,6 +70,8 @@ final class Monitor {
         }
         if (ensemble.mode() == Mode.LEADER) {
             addLeader(state, ensemble, view.member(), stats.proposalBytes());
+        } else if (view.member().syncedObserverCount() > 0) {
+            state.add(Metric.gauge("synced_observers", view.member().syncedObserverCount()));
         }
         addExchange(state, view.member());
         addState(state, stats);
@@ -217,7 +219,7 @@ final class Monitor {
     private static List<Metric> own(AdminContext context) {
         ServerView.EnsembleStats ensemble = context.view().ensemble();
         List<Metric> own = new ArrayList<>();
-        if (ensemble.mode() != Mode.LEADER) {
+        if (ensemble.mode() != Mode.LEADER && context.view().member().syncedObserverCount() == 0) {
             own.add(Metric.gauge("synced_observers", 0));
         }
         own.add(Metric.summary("jvm_pause_time_ms", context.info().pauseTimes()));

@@ -36,6 +36,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
 
+    /** The name of the socket that has accepted this connection, or else of the port. */
+    final String socketName;
+
     private final PeerPort port;
     private final PeerNetwork network;
     private final SocketChannel channel;
@@ -50,7 +53,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private boolean closed;
 
     /** @param peer the member that this member has called, or {@link #ANONYMOUS} for an accepted connection */
-    PeerConnection(PeerPort port, SocketChannel channel, long peer) {
+    PeerConnection(PeerPort port, SocketChannel channel, long peer, String socketName) {
+        this.socketName = socketName;
         this.port = port;
         this.network = port.network;
         this.channel = channel;

@@ -191,7 +191,7 @@ public final class PeerNetwork implements PeerConnections {
                     quorum.execute(command);
                 }
             }
-            case CONNECT -> quorum.connect(command.peer());
+            case CONNECT -> quorum.connect(command.peer(), ((PeerCommand.Connect) command).port());
             case DISCONNECT -> quorum.disconnect(command.peer());
             case STREAM_LOG, SNAPSHOT_BEGIN, SNAPSHOT_BYTES, SNAPSHOT_END -> quorum.execute(command);
         }
@@ -219,6 +219,15 @@ public final class PeerNetwork implements PeerConnections {
     public void move(Endpoint forElections, Endpoint forLearners) {
         election.socket.move(forElections, names);
         quorum.socket.move(forLearners, names);
+    }
+
+    /**
+     * Listens for observers at this address from now on. If it is in use, this member warns and tries again. Observers
+     * use other members meanwhile.
+     */
+    public void listenForObservers(Endpoint where) {
+        quorum.observerSocket.accept();
+        quorum.observerSocket.listenAt(where, names);
     }
 
     /** Returns the lookup of host names. */

@@ -50,9 +50,14 @@ abstract class PeerPort {
         this.network = network;
         this.type = type;
         this.name = type.name().toLowerCase(Locale.ROOT);
-        this.socket = new ListeningSocket(
+        this.socket = newSocket(name);
+    }
+
+    /** Creates a socket whose connections belong to this port. */
+    final ListeningSocket newSocket(String purpose) {
+        return new ListeningSocket(
                 network.eventLoop,
-                name,
+                purpose,
                 new ServerBootstrap()
                         .group(network.eventLoop.group())
                         .channelFactory(network.eventLoop.serverChannels())
@@ -64,7 +69,7 @@ abstract class PeerPort {
                         .childHandler(new ChannelInitializer<SocketChannel>() {
                             @Override
                             protected void initChannel(SocketChannel child) {
-                                accept(child);
+                                accept(child, purpose);
                             }
                         }));
     }
@@ -112,25 +117,27 @@ abstract class PeerPort {
 
     // Connections
 
-    private void accept(SocketChannel channel) {
+    private void accept(SocketChannel channel, String socketName) {
         if (network.isClosed() || !descriptors.admits()) {
             channel.close();
             return;
         }
-        long anonymous = open.stream().filter(PeerConnection::isAnonymous).count();
+        long anonymous = open.stream()
+                .filter(other -> other.isAnonymous() && other.socketName.equals(socketName))
+                .count();
         if (anonymous >= ANONYMOUS_MAX) {
             network.refused(PeerRefusalReason.TOO_MANY, channel.remoteAddress(), anonymous + " say nothing");
             channel.close();
             return;
         }
-        onAccepted(add(channel, PeerConnection.ANONYMOUS));
+        onAccepted(add(channel, PeerConnection.ANONYMOUS, socketName));
         if (network.tls != null) {
             network.tls.accept(channel);
         }
     }
 
-    private PeerConnection add(SocketChannel channel, long peer) {
-        PeerConnection connection = new PeerConnection(this, channel, peer);
+    private PeerConnection add(SocketChannel channel, long peer, String socketName) {
+        PeerConnection connection = new PeerConnection(this, channel, peer, socketName);
         open.add(connection);
         channel.pipeline().addLast(connection);
         return connection;
@@ -262,7 +269,7 @@ abstract class PeerPort {
         private void finish(SocketChannel channel, String loginFailure) {
             if (!endsAfter(channel, loginFailure)) {
                 attempts.remove(peer);
-                onConnected(add(channel, peer));
+                onConnected(add(channel, peer, name));
             }
         }
 

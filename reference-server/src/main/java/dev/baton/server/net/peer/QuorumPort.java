@@ -1,6 +1,7 @@
 package dev.baton.server.net.peer;
 
 import dev.baton.server.net.FrameBuffer;
+import dev.baton.server.net.ListeningSocket;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.Storage;
 import dev.baton.server.tree.SnapshotParser;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The rules of the quorum port: for the connections of learners to this member, and for the one from this member to its
  * leader. The port always listens, because a learner can finish the election before this member does. While this member
- * follows a leader, it refuses learners.
+ * follows a leader, it refuses learners. It then accepts observers at a second socket, if it has
+ * {@code observerMasterPort}.
  *
  * <p>A connection begins with the login of the learner. Then it transports packets, and between them the byte stream of
  * a snapshot. Sent packets wait for {@link #flush()}, so each turn of the event loop causes one write.
@@ -42,6 +44,9 @@ final class QuorumPort extends PeerPort {
     private static final long SNAPSHOT_BYTES_PENDING_MAX = 16L << 20;
     private static final long SNAPSHOT_RETRY_MILLIS = 5;
 
+    private static final String OBSERVER_SOCKET = "observers";
+
+    final ListeningSocket observerSocket;
     private final Storage storage;
     private final LongSupplier snapshotBytesPending;
     private final Executor workers;
@@ -65,6 +70,7 @@ final class QuorumPort extends PeerPort {
 
     QuorumPort(PeerNetwork network, Storage storage, LongSupplier snapshotBytesPending, Executor workers) {
         super(network, PeerConnectionType.QUORUM);
+        this.observerSocket = newSocket(OBSERVER_SOCKET);
         this.storage = storage;
         this.snapshotBytesPending = snapshotBytesPending;
         this.workers = workers;
@@ -76,8 +82,12 @@ final class QuorumPort extends PeerPort {
 
     // The connection to the leader
 
-    /** Connects to a leader. If it has sent another address than the listed one, the attempts alternate between them. */
-    void connect(long leader) {
+    /**
+     * Connects to a leader. If it has sent another address than the listed one, the attempts alternate between them.
+     *
+     * @param observerPort the port of a follower that takes the place of the leader, or 0
+     */
+    void connect(long leader, int observerPort) {
         cancelDials();
         disconnect(leader);
         PeerSettings settings = network.settings();
@@ -86,6 +96,9 @@ final class QuorumPort extends PeerPort {
             PeerSettings.Address other = otherAddresses.get(leader);
             triesOther = other != null && !triesOther;
             where = triesOther ? other : settings.addressOf(leader);
+        }
+        if (where != null && observerPort != 0) {
+            where = new PeerSettings.Address(where.host(), observerPort, where.electionPort(), where.voter());
         }
         dial(leader, where, settings.leaderConnectMillis(), null);
     }
@@ -154,7 +167,10 @@ final class QuorumPort extends PeerPort {
         if (!connection.checkPeer(learner, settings.isPeer(learner) || settings.admitsUnlisted(learner))) {
             return;
         }
-        if (isDialing() || toLeader != null) {
+        boolean accepted = connection.socketName.equals(OBSERVER_SOCKET)
+                ? acceptsObserver(info)
+                : !isDialing() && toLeader == null;
+        if (!accepted) {
             connection.refuse(PeerRefusalReason.NOT_LEADING, "member " + learner);
             return;
         }
@@ -167,6 +183,14 @@ final class QuorumPort extends PeerPort {
         connections.put(learner, connection);
         reportUp(learner);
         network.report(server -> server.received(learner, info));
+    }
+
+    /** Returns whether this member follows a leader, and the learner cannot take the place of it or of any voter. */
+    private boolean acceptsObserver(PeerMessage.LearnerInfo info) {
+        PeerSettings settings = network.settings();
+        boolean voter =
+                settings.isPeer(info.sid()) && settings.addressOf(info.sid()).voter();
+        return info.observer() && !voter && toLeader != null && toLeader.peer() != info.sid();
     }
 
     // Sending
@@ -400,6 +424,7 @@ final class QuorumPort extends PeerPort {
     @Override
     void close() {
         List.copyOf(connections.values()).forEach(this::forget);
+        observerSocket.close();
         super.close();
     }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.server.CapturedLog;
+import dev.baton.server.PortReservation;
+import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.sasl.PasswordLogin;
 import dev.baton.server.net.sasl.SaslUsers;
 import dev.baton.server.net.tls.StoreFile;
@@ -84,6 +86,37 @@ class SecureConnectionsTest extends PeerSuite {
     void membersUseTlsAndSasl() throws IOException {
         PeerSecurity both = new PeerSecurity(tls("member.pem", true, false, true), LOGIN);
         assertConnected(member(1, both).started(), member(3, both).started());
+    }
+
+    /** Member 2 follows member 3. Member 1 is an observer, which tries it without TLS, without a login, and with both. */
+    @Test
+    void thePortForObserversNeedsTlsAndSaslToo() throws IOException {
+        PeerSettings.Address own = members.get(1L);
+        members.put(1L, new PeerSettings.Address(own.host(), own.quorumPort(), own.electionPort(), false));
+        PeerSecurity both = new PeerSecurity(tls("member.pem", true, false, true), LOGIN);
+        member(3, both).accepting();
+        TestPeer follower = member(2, both).accepting();
+        int port = kept(PortReservation.open()).port();
+        follower.run(() -> follower.network.listenForObservers(new Endpoint(own.host(), port)));
+        follower.order(new PeerCommand.Connect(3));
+        follower.awaitTold(up(3, PeerConnectionType.QUORUM));
+        PeerMessage info = new PeerMessage.LearnerInfo(true, 0, 1, PeerMessage.LearnerInfo.PROTOCOL_VERSION, 0, 0);
+        for (PeerSecurity security : List.of(new PeerSecurity(null, LOGIN), withTls("member.pem"), both)) {
+            try (TestPeer observer = new TestPeer(new PeerSettings(
+                    1, members, 5_000, 5_000, HANDSHAKE_MILLIS, 5_000, PACKET_BYTES_MAX, false, false, security))) {
+                observer.order(new PeerCommand.Connect(2, port));
+                observer.awaitTold(told -> !told.isEmpty());
+                observer.send(2, info);
+                if (security == both) {
+                    follower.awaitTold(event(listener -> listener.received(1, info)));
+                } else {
+                    observer.awaitTold(told -> told.stream().anyMatch(input -> input.is("peerDown")));
+                    assertThat(follower.told).doesNotContain(up(1, PeerConnectionType.QUORUM));
+                }
+            }
+        }
+        assertThat(follower.network.refusedCount(PeerRefusalReason.LOGIN_FAILED))
+                .isEqualTo(1);
     }
 
     @Test

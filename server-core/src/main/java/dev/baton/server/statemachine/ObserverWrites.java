@@ -1,0 +1,56 @@
+package dev.baton.server.statemachine;
+
+import dev.baton.server.txn.TxnHeader;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Counts the bytes of the writes that a follower has passed from its observers to the leader, until their transactions
+ * arrive. The follower limits them, because the leader closes the connection of a learner that sends too much.
+ */
+final class ObserverWrites {
+    /** The part of a request that its transaction repeats. Observers of Apache ZooKeeper can use it more than once. */
+    private record Id(long sessionId, int cxid) {}
+
+    private record Write(Id id, int bytes) {}
+
+    private final ArrayDeque<Write> queue = new ArrayDeque<>();
+
+    /** How often the queue contains each id. Most transactions are from other members, and so need no search. */
+    private final Map<Id, Integer> counts = new HashMap<>();
+
+    private long bytes;
+
+    long bytes() {
+        return bytes;
+    }
+
+    void add(long sessionId, int cxid, int sizeBytes) {
+        Id id = new Id(sessionId, cxid);
+        queue.add(new Write(id, sizeBytes));
+        counts.merge(id, 1, Integer::sum);
+        bytes += sizeBytes;
+    }
+
+    /** Removes the write that became this transaction, and all earlier ones, which the leader has skipped. */
+    void applied(TxnHeader txn) {
+        if (queue.isEmpty()) {
+            return;
+        }
+        Id id = new Id(txn.clientId(), txn.cxid());
+        boolean more = counts.containsKey(id);
+        while (more) {
+            Write first = queue.remove();
+            counts.computeIfPresent(first.id(), (key, count) -> count == 1 ? null : count - 1);
+            bytes -= first.bytes();
+            more = !first.id().equals(id);
+        }
+    }
+
+    void clear() {
+        queue.clear();
+        counts.clear();
+        bytes = 0;
+    }
+}
