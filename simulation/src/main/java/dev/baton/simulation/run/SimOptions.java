@@ -100,7 +100,7 @@ public record SimOptions(
 
     /** Returns the options for this seed. */
     public static SimOptions draw(long seed) {
-        boolean observerMasters = new SeededRandom(SeededRandom.mix(seed + 3)).oneIn(OBSERVER_MASTERS_ONE_IN);
+        boolean observerMasters = new SeededRandom(SeededRandom.mix(seed + 45)).oneIn(OBSERVER_MASTERS_ONE_IN);
         SimOptions options = drawWithoutChanges(seed, observerMasters);
         SeededRandom random = new SeededRandom(SeededRandom.mix(seed + 2));
         if (random.oneIn(CHANGES_ONE_IN)) {
