@@ -51,6 +51,7 @@ public final class InstrumentingClassLoader extends ClassLoader {
     /** The classes whose threads are replaced by simulated threads that never wait. */
     private static final Set<String> WITH_THREADS = Set.of(
             "dev.baton.recipes.scheduler.ScheduledJob",
+            "dev.baton.recipes.scheduler.ScheduledJob$Commands",
             "dev.baton.recipes.lock.LockContext",
             "dev.baton.recipes.lock.LockOwner");
 
