@@ -1,6 +1,5 @@
 package dev.baton.server.file;
 
-import java.util.Objects;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -13,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The only way of the storage to the file system. The default methods use real files. Tests replace some methods to

@@ -5,13 +5,13 @@ import dev.baton.recipes.barrier.DistributedBarrier;
 import java.time.Duration;
 
 final class LetOthersWait {
-  private LetOthersWait() {}
+    private LetOthersWait() {}
 
-  static void run(BatonClient client) throws Exception {
-    DistributedBarrier barrier = DistributedBarrier.on(client, "/barriers/a");
-    barrier.set();
-    barrier.remove();
-    boolean open = barrier.await(Duration.ofSeconds(10));
-    System.out.println(open);
-  }
+    static void run(BatonClient client) throws Exception {
+        DistributedBarrier barrier = DistributedBarrier.on(client, "/barriers/a");
+        barrier.set();
+        barrier.remove();
+        boolean open = barrier.await(Duration.ofSeconds(10));
+        System.out.println(open);
+    }
 }

@@ -7,12 +7,12 @@ import java.time.Duration;
 
 @SuppressWarnings("try")
 final class LimitConcurrency {
-  private LimitConcurrency() {}
+    private LimitConcurrency() {}
 
-  static void run(BatonClient client) throws Exception {
-    DistributedSemaphore semaphore = DistributedSemaphore.on(client, "/semaphores/a", 5);
-    try (LockHandle permit = semaphore.acquire(Duration.ofSeconds(10))) {
-      System.out.println("working");
+    static void run(BatonClient client) throws Exception {
+        DistributedSemaphore semaphore = DistributedSemaphore.on(client, "/semaphores/a", 5);
+        try (LockHandle permit = semaphore.acquire(Duration.ofSeconds(10))) {
+            System.out.println("working");
+        }
     }
-  }
 }

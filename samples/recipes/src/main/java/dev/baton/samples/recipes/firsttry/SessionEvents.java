@@ -4,15 +4,15 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.event.ConnectionState;
 
 final class SessionEvents {
-  private SessionEvents() {}
+    private SessionEvents() {}
 
-  static void run() throws Exception {
-    try (BatonClient client = BatonClient.connect("localhost:2181")) {
-      client.addListener(change -> {
-        if (change.current() == ConnectionState.SUSPENDED) System.out.println("pause");
-        if (change.current() == ConnectionState.LOST) System.out.println("session lost");
-      });
-      Thread.sleep(60_000);
+    static void run() throws Exception {
+        try (BatonClient client = BatonClient.connect("localhost:2181")) {
+            client.addListener(change -> {
+                if (change.current() == ConnectionState.SUSPENDED) System.out.println("pause");
+                if (change.current() == ConnectionState.LOST) System.out.println("session lost");
+            });
+            Thread.sleep(60_000);
+        }
     }
-  }
 }

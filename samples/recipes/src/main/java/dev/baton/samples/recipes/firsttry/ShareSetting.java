@@ -7,13 +7,13 @@ import dev.baton.recipes.node.NodeValue;
 
 @SuppressWarnings("try")
 final class ShareSetting {
-  private ShareSetting() {}
+    private ShareSetting() {}
 
-  static void run(BatonClient client) throws Exception {
-    NodeValue<String> setting = NodeValue.on(client, "/settings/mode", DataCodec.UTF_8);
-    try (ListenerRegistration following = setting.addListener(value -> System.out.println("now " + value))) {
-      setting.set("fast");
-      Thread.sleep(60_000);
+    static void run(BatonClient client) throws Exception {
+        NodeValue<String> setting = NodeValue.on(client, "/settings/mode", DataCodec.UTF_8);
+        try (ListenerRegistration following = setting.addListener(value -> System.out.println("now " + value))) {
+            setting.set("fast");
+            Thread.sleep(60_000);
+        }
     }
-  }
 }
