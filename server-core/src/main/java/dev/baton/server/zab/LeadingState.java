@@ -465,7 +465,9 @@ final class LeadingState implements RoleState {
             // The other members commit without this disk, and the next leader will have a better one.
             context.leave(TransitionReason.STORAGE_BEHIND);
         }
-        advance(nowNanos);
+        if (stream != null) {
+            sendPending(stream, nowNanos);
+        }
     }
 
     /** Asks a quorum to confirm the sync of a local client. */
