@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks rules that are visible only in the source text, in each module of the repository. */
 class SourcesTest {
@@ -40,6 +42,31 @@ class SourcesTest {
             }
         }
         assertThat(tooLong).isEmpty();
+    }
+
+    /** A change that removes code lowers the limit. A higher limit needs a reason in the commit message. */
+    @ParameterizedTest
+    @CsvSource({
+        "wire, 3117",
+        "client-core, 14757",
+        "recipes, 26155",
+        "client-bindings, 426",
+        "spring-starter, 7428",
+        "server-core, 25282",
+        "reference-server, 26706",
+        "cli, 8019",
+        "testing, 6728",
+        "simulation, 16343",
+        "benchmarks, 6382"
+    })
+    void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {
+        int lines = 0;
+        for (Path file : sources("src/main/java")) {
+            if (file.startsWith(ROOT.resolve(module))) {
+                lines += Files.readAllLines(file).size();
+            }
+        }
+        assertThat(lines).as("main lines of " + module).isBetween(1, linesMax);
     }
 
     @Test
