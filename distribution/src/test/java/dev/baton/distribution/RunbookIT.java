@@ -199,6 +199,7 @@ class RunbookIT {
     /** The firewalls of the machines discard the packets of existing election connections, and accept new ones. */
     @Test
     void membersElectALeaderAlthoughFirewallsHaveForgottenTheirConnections() {
+        assumeTrue(run("zk1", "command -v nft || true").contains("/nft"), "the firewalls need nftables");
         awaitOutput("zk1", "baton status", FINE);
         String leader = MEMBERS.stream()
                 .filter(member -> run(member, "curl -s localhost:8080/commands/leader")

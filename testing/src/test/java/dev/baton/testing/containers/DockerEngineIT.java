@@ -47,8 +47,9 @@ class DockerEngineIT {
     /** Lets Testcontainers run its smallest image, as it does to find the address of some engines. */
     static final class RunsTinyImage {
         public static void main(String[] none) {
-            DockerClientFactory.instance().client();
             try {
+                // Within a container, this call needs the image already.
+                DockerClientFactory.instance().client();
                 String ran = DockerClientFactory.instance().runInsideDocker(command -> {}, (client, id) -> "it ran");
                 System.out.println(OUTPUT + ran);
             } catch (RuntimeException e) {
@@ -98,6 +99,7 @@ class DockerEngineIT {
         assertThat(run(RunsTinyImage.class, base))
                 .contains("has no image registry.invalid/tiny:1", "TESTCONTAINERS_TINYIMAGE_CONTAINER_IMAGE");
 
+        environment.remove("TESTCONTAINERS_TINYIMAGE_CONTAINER_IMAGE");
         environment.put("TESTCONTAINERS_RYUK_DISABLED", "false");
         environment.put("TESTCONTAINERS_RYUK_CONTAINER_IMAGE", "registry.invalid/ryuk:1");
         assertThat(run(StartsServer.class, base, "zookeeper:3.9"))

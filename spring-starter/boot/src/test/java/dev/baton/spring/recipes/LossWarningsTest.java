@@ -58,7 +58,7 @@ class LossWarningsTest {
                                 .anyMatch(
                                         line -> line.startsWith("the lock is lost") && line.contains("/locks/orders/"))
                                 .anyMatch(
-                                        line -> line.startsWith("permits are lost") && line.contains("/permits/mail/"))
+                                        line -> line.startsWith("the lock is lost") && line.contains("/permits/mail/"))
                                 .anyMatch(line -> line.startsWith("the leadership is lost")
                                         && line.contains("/leaders/reports")));
                 lock.release();
