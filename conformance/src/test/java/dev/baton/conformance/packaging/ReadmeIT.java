@@ -242,6 +242,7 @@ class ReadmeIT {
                 .redirectOutput(output.toFile());
         builder.environment().put("MAVEN_OPTS", JVM_OPTIONS);
         builder.environment().put("TESTCONTAINERS_RYUK_DISABLED", "true"); // or it tries to pull an image for minutes
+        builder.environment().put("TESTCONTAINERS_PULL_TIMEOUT", "1"); // within a container, it needs another image
         Process process = builder.start();
         try {
             assertThat(process.waitFor(8, TimeUnit.MINUTES)).isTrue();
