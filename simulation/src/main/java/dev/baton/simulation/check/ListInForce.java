@@ -64,10 +64,11 @@ final class ListInForce {
 
     /**
      * Returns whether the ensemble must survive it if a member returns with this older content of its disk. Every other
-     * voter must know that the member has had more, and must have everything itself.
+     * voter must know that the member has had more, and must have everything itself. The only voter has no such witness.
      */
     boolean survives(long member, DiskCopy content) {
         return quorum.isVoter(member)
+                && quorum.voters().size() > 1
                 && quorum.voters().stream()
                         .filter(voter -> voter != member)
                         .allMatch(voter -> reportedOn(voter, member).compareTo(content.end()) > 0
