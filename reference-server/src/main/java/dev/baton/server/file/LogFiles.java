@@ -50,6 +50,7 @@ final class LogFiles implements AutoCloseable {
 
     private long recordEnd;
     private long recordZxid;
+    private boolean ofLearner;
 
     /** Creates a reader for the entries after a zxid in these files. */
     LogFiles(FileOpener opener, List<DataDir.Numbered> files, long after) {
@@ -57,6 +58,11 @@ final class LogFiles implements AutoCloseable {
         this.files = files.iterator();
         this.after = after;
         this.zxid = after;
+    }
+
+    /** Sets whether Baton wrote these files as a member of an ensemble, see {@link LogTail#inspect}. */
+    void setOfLearner(boolean member) {
+        ofLearner = member;
     }
 
     /** Creates a reader for all entries after a zxid. */
@@ -131,7 +137,7 @@ final class LogFiles implements AutoCloseable {
             if (entry != null) {
                 return entry;
             }
-            LogTail.State tail = LogTail.inspect(in, recordEnd, recordZxid);
+            LogTail.State tail = LogTail.inspect(in, recordEnd, recordZxid, ofLearner);
             endFile(tail == LogTail.State.DAMAGED && hasGrown(in) ? LogTail.State.CLEAN : tail);
         }
         return null;
@@ -146,7 +152,7 @@ final class LogFiles implements AutoCloseable {
         recordZxid = Zxid.NONE;
         buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, size)).limit(0);
         if (size < LogFormat.HEADER_BYTES) {
-            endFile(LogTail.inspect(in, recordEnd, recordZxid));
+            endFile(LogTail.inspect(in, recordEnd, recordZxid, ofLearner));
             return;
         }
         fill(in, LogFormat.HEADER_BYTES);
@@ -155,7 +161,7 @@ final class LogFiles implements AutoCloseable {
         buffer.getLong();
         recordEnd = LogFormat.HEADER_BYTES;
         if (magic == 0 && version == 0) {
-            endFile(LogTail.inspect(in, recordEnd, recordZxid));
+            endFile(LogTail.inspect(in, recordEnd, recordZxid, ofLearner));
         } else if (magic != LogFormat.MAGIC || version != LogFormat.VERSION) {
             throw damaged(new Position(file, 0), "the file does not begin with the header of a log");
         }

@@ -48,8 +48,13 @@ final class LogTail {
 
     private LogTail() {}
 
-    /** Returns the state of the bytes from a position on, where the record with {@code lastZxid} ends. */
-    static State inspect(FileChannel channel, long position, long lastZxid) throws IOException {
+    /**
+     * Returns the state of the bytes from a position on, where the record with {@code lastZxid} ends.
+     *
+     * @param ofLearner whether Baton wrote the file as a member. A learner that catches up writes transactions of many
+     *     minutes in one batch
+     */
+    static State inspect(FileChannel channel, long position, long lastZxid, boolean ofLearner) throws IOException {
         long end = lastNonZero(channel, position, channel.size()) + 1;
         if (end <= position) {
             return State.CLEAN;
@@ -66,7 +71,7 @@ final class LogTail {
         } else {
             damaged = !batchEndsHere
                     && new Inspection(bytes(channel, position, end), (int) (position % SECTOR_BYTES), lastZxid)
-                            .isDamaged();
+                            .isDamaged(ofLearner);
         }
         return damaged ? State.DAMAGED : State.TORN;
     }
@@ -148,11 +153,11 @@ final class LogTail {
             this.lastZxid = lastZxid;
         }
 
-        boolean isDamaged() {
+        boolean isDamaged(boolean ofLearner) {
             int follower = follower(0);
             if (follower >= 0) {
                 boolean lost = hasHalfOfMark() || hasLostSector(follower) && !isZeroData(follower);
-                return !lost || !isOneBatch(follower);
+                return !lost || !isOneBatch(follower, ofLearner);
             }
             return isWhole() && !hasLostSector(tail.length) && !hasHalfOfMark();
         }
@@ -171,7 +176,7 @@ final class LogTail {
         }
 
         /** Returns whether all following records may have waited for the same sync. */
-        private boolean isOneBatch(int follower) {
+        private boolean isOneBatch(int follower, boolean ofLearner) {
             if (tail.length > BATCH_BYTES_MAX) {
                 return false;
             }
@@ -180,7 +185,7 @@ final class LogTail {
             for (int at = follower; at >= 0; at = follower(at + sizeOf(at))) {
                 last = timeOf(at);
             }
-            return last - first <= BATCH_MILLIS_MAX;
+            return ofLearner || last - first <= BATCH_MILLIS_MAX;
         }
 
         private int sizeOf(int at) {

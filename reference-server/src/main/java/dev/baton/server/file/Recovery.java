@@ -302,6 +302,7 @@ final class Recovery {
         List<DataDir.Numbered> files = dir.logFilesFrom(lastZxid + 1);
         files.forEach(file -> used.add(file.path()));
         try (LogFiles log = new LogFiles(opener, files, lastZxid)) {
+            log.setOfLearner(ensemble.load() != null);
             for (byte[] entry = log.next(); entry != null && log.zxid() <= upTo; entry = log.next()) {
                 apply(entry, log);
             }

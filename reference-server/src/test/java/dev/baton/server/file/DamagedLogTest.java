@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
 import dev.baton.server.zab.StorageOp;
+import dev.baton.server.zab.identity.EnsembleId;
+import dev.baton.server.zab.identity.EnsembleRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,6 +106,34 @@ class DamagedLogTest {
         assertThatThrownBy(() -> Disks.recover(other))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("log.1 is damaged at byte 16");
+    }
+
+    /** A power cut has taken one sector and the mark of a batch whose transactions lie minutes apart. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyAMemberCanHaveBeenCatchingUp(boolean member, @TempDir Path other) throws IOException {
+        Recorder recorder = new Recorder();
+        FileStorage storage = new FileStorage(Disks.options(other).withPreallocBytes(0), recorder);
+        storage.recover();
+        if (member) {
+            storage.saveEnsemble(EnsembleRecord.NONE.withId(new EnsembleId(7, 1)));
+        }
+        for (long zxid = 1; zxid <= 6; zxid++) {
+            storage.submit(new StorageOp.Append(zxid, zxid, Entries.create(zxid, 900, Entries.TIME + zxid * 100_000)));
+        }
+        recorder.awaitPersisted(6);
+        storage.close();
+        Path file = Disks.versionDir(other).resolve("log.1");
+        byte[] whole = Files.readAllBytes(file);
+        byte[] torn = Arrays.copyOf(whole, whole.length - BatchEnd.BYTES);
+        Arrays.fill(torn, 3 * SECTOR, 4 * SECTOR, (byte) 0);
+        Files.write(file, torn);
+
+        if (member) {
+            assertThat(Disks.recover(other).lastZxid()).isEqualTo(1);
+        } else {
+            assertThatThrownBy(() -> Disks.recover(other)).hasMessageContaining("log.1 is damaged");
+        }
     }
 
     @Test
