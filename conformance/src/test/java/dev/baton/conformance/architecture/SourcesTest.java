@@ -52,11 +52,11 @@ class SourcesTest {
         "recipes, 26155",
         "client-bindings, 426",
         "spring-starter, 7428",
-        "server-core, 25282",
-        "reference-server, 26706",
+        "server-core, 25284",
+        "reference-server, 26718",
         "cli, 8019",
         "testing, 6728",
-        "simulation, 16343",
+        "simulation, 16344",
         "benchmarks, 6382"
     })
     void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {

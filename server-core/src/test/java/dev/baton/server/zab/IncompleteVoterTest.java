@@ -149,4 +149,18 @@ class IncompleteVoterTest {
         assertThat(saves).isBetween(2, 3);
         assertThat(last.reported().get(1L)).isGreaterThan(first.reported().getOrDefault(1L, HistoryEnd.NONE));
     }
+
+    /** The followers have not noticed yet that their leader has restarted. */
+    @Test
+    void aFormerLeaderWithANewDiskDoesNotLeadAgain() {
+        for (long round = 1; round <= 3; round++) {
+            ZabProbe probe = new ZabProbe(1, 3, PersistentZabState.empty());
+            HistoryEnd end = new HistoryEnd(1, E1 + 4);
+            PeerMessage following =
+                    new PeerMessage.Election(new Notification(PeerState.FOLLOWING, new Vote(1, E1, round, 1), "")
+                            .with(new HistoryReport(end, new TreeMap<>(Map.of(1L, end)))));
+            probe.from(2, following).from(3, following).from(2, following);
+            assertThat(probe.take()).as("round " + round).noneMatch(output -> output.startsWith("LEADING"));
+        }
+    }
 }

@@ -466,7 +466,9 @@ public final class Election {
     private boolean isShared(ReceivedVotes votes, Notification settledVote) {
         Vote vote = settledVote.vote();
         boolean selfAgrees = votes == looking && proposal.equals(vote);
-        boolean confirmed = vote.leader() == self ? vote.round() == round : votes.leaderConfirms(vote.leader());
+        // Others can still name this member as their leader after it has returned with less than it had.
+        boolean confirmed =
+                vote.leader() == self ? vote.round() == round && !joinsOnly : votes.leaderConfirms(vote.leader());
         return confirmed && votes.quorumFor(settledVote, quorumOf(vote.leader()), self, selfAgrees);
     }
 
