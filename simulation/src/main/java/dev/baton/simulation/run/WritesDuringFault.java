@@ -65,8 +65,7 @@ final class WritesDuringFault {
             return;
         }
         // An election takes longer than the short stall allows. An epoch that runs out causes one. So does a stall at
-        // the
-        // leader if a voter follows without a vote, until the next election: its disk then counts for no quorum.
+        // the leader if a voter follows without a vote, until the next election: its disk then counts for no quorum.
         boolean mayStallBriefly = options.hasLongEpochs() && allVote(quorum);
         Trouble trouble = mayStallBriefly && random.oneIn(3) ? SHORT_STALL : random.of(LONG);
         // A member with a stalled disk still serves its clients, so they need no other member.
@@ -91,7 +90,7 @@ final class WritesDuringFault {
                 context.now() + options.tickNanos(),
                 LONG.get(0).gapTicksMax());
         // The late second part of an earlier fault may have stopped another member. One more fault would be too many.
-        if (members.stream().allMatch(SimServer::isServing)) {
+        if (members.stream().allMatch(SimServer::isServing) && (!trouble.equals(SHORT_STALL) || allAnswer())) {
             strike(trouble, victim);
             awaitWrites(probe, reachable, context.now() + trouble.ticks() * options.tickNanos(), trouble.gapTicksMax());
         }
@@ -118,6 +117,14 @@ final class WritesDuringFault {
                 .filter(SimServer::isLeader)
                 .anyMatch(leader ->
                         leader.stats().syncedFollowerCount() == quorum.voters().size() - 1);
+    }
+
+    /** Returns whether the leader hears all voters. A connection may have broken without a sign just before. */
+    private boolean allAnswer() {
+        return members.stream()
+                .filter(SimServer::isLeader)
+                .flatMap(leader -> leader.view().members().stream())
+                .noneMatch(member -> member.voter() && member.problem() != null);
     }
 
     private int victim() {
