@@ -23,7 +23,9 @@ package dev.baton.client.session;
  * </ul>
  *
  * <p>This class uses a third of the session timeout as the reporting period. The real period is half a tick, and a
- * session timeout is at least two ticks unless {@code minSessionTimeout} is below its default.
+ * session timeout is at least two ticks unless {@code minSessionTimeout} is below its default. A follower reports
+ * only while the leader's pings reach it. Baton's leader does not depend on that, since it renews a session with each
+ * write and sync. {@code docs/client.md} describes the gap that remains with a leader of Apache ZooKeeper.
  */
 final class LeaderLease {
     private static final int CONTACTS_MAX = 64;

@@ -340,6 +340,9 @@ public final class Server implements PeerListener {
             measureAck(peer, ack.zxid());
         } else if (message instanceof PeerMessage.Ping && context.isServing() && !context.isLeading()) {
             zab.touch(service.sessionManager.takeTouches());
+        } else if (message instanceof PeerMessage.Request request && request.isSync() && context.isLeading()) {
+            // The client extends its lease with the reply. A learner that gets no pings reports no sessions.
+            service.sessionManager.touch(request.sessionId());
         }
         if (zab.received(peer, message) && context.isServing()) {
             service.received(peer, message);

@@ -295,10 +295,15 @@ final class SessionManager {
                     .toList());
         }
         for (SessionTouch touch : touches) {
-            Session<ClientConnection> session = context.sessions.find(touch.sessionId());
-            if (session != null) {
-                context.sessions.touch(session, context.nowNanos);
-            }
+            touch(touch.sessionId());
+        }
+    }
+
+    /** Renews a session, if this member knows it. */
+    void touch(long sessionId) {
+        Session<ClientConnection> session = context.sessions.find(sessionId);
+        if (session != null) {
+            context.sessions.touch(session, context.nowNanos);
         }
     }
 

@@ -268,7 +268,7 @@ public sealed interface PeerMessage {
         private static final int SYNC_OP = 9;
 
         /** Returns whether the reply is a {@link Sync}. The reply to any other request is a transaction. */
-        boolean isSync() {
+        public boolean isSync() {
             return opCode == SYNC_OP;
         }
 

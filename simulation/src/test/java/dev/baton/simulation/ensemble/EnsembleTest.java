@@ -202,6 +202,24 @@ class EnsembleTest {
         assertThat(ensemble.leader().view().ephemerals()).isEmpty();
     }
 
+    /** The client extends its lease with the reply, so the session must not expire before that reply arrives. */
+    @Test
+    void aSyncRenewsASessionWhileItsFollowerGetsNoPings() {
+        Ensemble ensemble = Ensemble.started(7, 3, 0);
+        SimServer follower = ensemble.follower();
+        ScriptedClient client = ensemble.open(follower);
+        client.pinging = false;
+        ensemble.run(850 * Ensemble.MILLI);
+        ensemble.network().cut(ensemble.leader(), follower);
+        ScriptedClient.Call sync = client.send(new Sync.Request("/"));
+        ensemble.run(400 * Ensemble.MILLI);
+        ensemble.heal();
+        ensemble.await("the reply", () -> sync.done);
+        assertThat(ensemble.leader().view().serverStats().counters().expiredSessionCount())
+                .isZero();
+        assertThat(sync.ok()).isTrue();
+    }
+
     @Test
     void anElectionExpiresNoSession() {
         Ensemble ensemble = Ensemble.started(7, 5, 0);
