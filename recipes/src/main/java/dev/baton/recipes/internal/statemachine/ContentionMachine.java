@@ -89,7 +89,7 @@ public final class ContentionMachine implements SessionEvents {
     /** The list that has arrived before the reply of the creation. */
     private @Nullable List<String> earlyNames;
 
-    /** What the participant waits for. */
+    /** The decision that makes the participant wait. */
     private @Nullable Decision awaited;
 
     /**

@@ -70,7 +70,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         return peer;
     }
 
-    // Who the peer is
+    // Identity of the peer
 
     boolean isAnonymous() {
         return peer == ANONYMOUS;
