@@ -44,6 +44,11 @@ public final class WindowOptions {
         void run(ServerProcess server) throws Exception;
     }
 
+    /** Omits the load before the first window, for measurements that do not depend on the server's speed. */
+    public void skipLoad() {
+        load = 0;
+    }
+
     /** Returns the length of a window in seconds. */
     public double seconds() {
         return seconds;

@@ -57,7 +57,7 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--earlier",
             paramLabel = "JAR",
-            description = "Compare with the server in the benchmarks.jar of an earlier build, instead of --servers.")
+            description = "Also compare with the server in the benchmarks.jar of an earlier build.")
     String earlier = "";
 
     @Option(
@@ -139,12 +139,10 @@ public final class CompareCommand implements Callable<Integer> {
         var lives = new ArrayList<LifeWorkload>();
         var accidents = new ArrayList<OutageWorkload>();
         choose(loads, lives, accidents);
-        if (!earlier.isEmpty() && lives.contains(LifeWorkload.EMPTY_START)) {
-            throw new ParameterException(spec.commandLine(), "--earlier: empty-start needs the scripts of that build");
+        var kinds = new ArrayList<>(servers.stream().map(this::kind).toList());
+        if (!earlier.isEmpty()) {
+            kinds.add(ServerKind.EARLIER);
         }
-        List<ServerKind> kinds = earlier.isEmpty()
-                ? servers.stream().map(this::kind).toList()
-                : List.of(ServerKind.BATON, ServerKind.EARLIER);
         Path directory = home == null ? Files.createTempDirectory("baton-bench-") : home;
         var options = ServerOptions.under(directory)
                 .withEarlier(earlier)
@@ -153,7 +151,6 @@ public final class CompareCommand implements Callable<Integer> {
             Comparison comparison = new Comparison(kinds, options, plan(), terminal::println);
             comparison.run(loads, lives);
             Results results = comparison.runOutages(accidents);
-            terminal.println();
             terminal.println(Report.table(results.rows()));
             Files.writeString(out, Report.json(results.rows()));
             boolean missed =

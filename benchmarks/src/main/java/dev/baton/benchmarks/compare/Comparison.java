@@ -12,12 +12,13 @@ import dev.baton.benchmarks.server.ServerProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 
-/** Runs workloads on both kinds of servers in alternation. */
+/** Runs workloads on several kinds of servers in alternation. */
 public final class Comparison {
     private static final int LANES_MIN = 50;
 
@@ -26,6 +27,21 @@ public final class Comparison {
     private final Plan plan;
     private final Consumer<String> progress;
     private final Results results = new Results();
+
+    /** The sums over the warm-up and all rounds. One window is too short for snapshots and preallocated files. */
+    private final Map<Subject, Written> written = new HashMap<>();
+
+    private record Subject(LoadWorkload workload, ServerKind kind) {}
+
+    private record Written(long bytes, long operations) {
+        Written plus(Written other) {
+            return new Written(bytes + other.bytes, operations + other.operations);
+        }
+
+        double perOperation() {
+            return (double) bytes / operations;
+        }
+    }
 
     /** Creates a comparison, which reports its progress in lines while it runs. */
     public Comparison(List<ServerKind> kinds, ServerOptions options, Plan plan, Consumer<String> progress) {
@@ -134,12 +150,14 @@ public final class Comparison {
             for (LoadWorkload workload : workloads) {
                 for (int round = 1; round <= plan.rounds(); round++) {
                     for (Deployment server : servers) {
-                        Map<Metric, Double> values = values(workload, runOn(server, workload, plan));
+                        Map<Metric, Double> values = values(runOn(server, workload, plan));
                         results.add(plan.labelOf(workload.label()), server.kind(), values);
                         tell(workload.label(), server.kind(), round, plan.rounds(), values);
                     }
                 }
             }
+            written.forEach((subject, sum) -> results.add(
+                    plan.labelOf(subject.workload().label()), subject.kind(), Map.of(Metric.DISK, sum.perOperation())));
         } finally {
             servers.forEach(Deployment::close);
         }
@@ -156,16 +174,22 @@ public final class Comparison {
         }
     }
 
-    private static LoadResult runOn(Deployment server, LoadWorkload workload, Plan plan) throws Exception {
+    private LoadResult runOn(Deployment server, LoadWorkload workload, Plan times) throws Exception {
         try {
-            return workload.run(server, plan);
+            long before = server.writtenBytes();
+            LoadResult result = workload.run(server, times);
+            if (result.writes().getTotalCount() > 0 && workload != LoadWorkload.WATCH_FANOUT) {
+                var bytes = new Written(server.writtenBytesWhenQuiet() - before, result.operationsOfRun());
+                written.merge(new Subject(workload, server.kind()), bytes, Written::plus);
+            }
+            return result;
         } catch (LoadFailedException e) {
             throw new LoadFailedException(
                     server.kind().label() + " under " + workload.label() + ": " + e.getMessage() + server.logTail(), e);
         }
     }
 
-    private static Map<Metric, Double> values(LoadWorkload workload, LoadResult result) {
+    private static Map<Metric, Double> values(LoadResult result) {
         var values = new EnumMap<Metric, Double>(Metric.class);
         values.put(Metric.THROUGHPUT, result.operationsPerSecond());
         values.put(Metric.CPU, result.serverCpuMicrosPerOperation());
@@ -178,9 +202,6 @@ public final class Comparison {
         if (hasReads && hasWrites) {
             values.put(Metric.WRITE_P50, result.writes().getValueAtPercentile(50) / 1e3);
             values.put(Metric.WRITE_P99, result.writes().getValueAtPercentile(99) / 1e3);
-        }
-        if (hasWrites && workload != LoadWorkload.WATCH_FANOUT) {
-            values.put(Metric.DISK, (double) result.serverWrittenBytes() / result.operations());
         }
         return values;
     }

@@ -97,7 +97,7 @@ public enum LifeWorkload {
         values.put(Metric.THROUGHPUT, load.operationsPerSecond());
         values.put(Metric.CPU, load.serverCpuMicrosPerOperation());
         values.put(Metric.WRITE_P99, load.writes().getValueAtPercentile(99) / 1e3);
-        values.put(Metric.DISK, (double) (server.writtenBytes() - writtenBefore) / plan.znodes());
+        values.put(Metric.DISK, (double) (server.writtenBytesWhenQuiet() - writtenBefore) / plan.znodes());
         values.put(Metric.HEAP, (double) (server.liveHeapBytes() - emptyHeap) / plan.znodes());
 
         byte[] lastNode = Frames.getData(path(plan.znodes() - 1));

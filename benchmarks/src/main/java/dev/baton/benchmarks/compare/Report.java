@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the results as a Markdown table for people, and as JSON for programs. */
+/** Writes the results as Markdown tables for people, and as JSON for programs. */
 final class Report {
     static final String MISSED = "MISSED";
 
@@ -15,13 +15,13 @@ final class Report {
 
     static String table(List<Row> rows) {
         var out = new StringBuilder();
-        String peer = (rows.isEmpty() ? ServerKind.APACHE : rows.get(0).peerKind()).label();
-        out.append(format(
-                        "| workload | metric | Baton median (min-max) | %s median (min-max) | ratio | gate | aim | |",
-                        peer))
-                .append('\n');
-        out.append("|---|---|---:|---:|---:|---:|---:|---|\n");
+        ServerKind peer = null;
         for (Row row : rows) {
+            if (row.peerKind() != peer) {
+                peer = row.peerKind();
+                out.append("\n| workload | metric | Baton median (min-max) | ").append(peer.label());
+                out.append(" median (min-max) | ratio | gate | |\n|---|---|---:|---:|---:|---:|---|\n");
+            }
             out.append("| ").append(row.workload());
             out.append(" | ")
                     .append(row.metric().label())
@@ -30,8 +30,7 @@ final class Report {
             out.append(" | ").append(summary(row.baton()));
             out.append(" | ").append(summary(row.peer()));
             out.append(" | ").append(row.ratio() == null ? "" : format("%.2f", row.ratio()));
-            out.append(" | ").append(bound(row, false));
-            out.append(" | ").append(bound(row, true));
+            out.append(" | ").append(gate(row));
             out.append(" | ").append(verdict(row)).append(" |\n");
         }
         return out.toString();
@@ -47,15 +46,16 @@ final class Report {
         return format(value >= 100 ? "%,.0f" : value >= 10 ? "%.1f" : "%.2f", value);
     }
 
-    private static String bound(Row row, boolean aim) {
+    private static String gate(Row row) {
         if (row.goal() == null) {
             return "";
         }
-        double bound = aim ? row.goal().aim() : row.goal().gate();
-        String worst = !aim && row.goal().hasWorst()
+        String worst = row.goal().hasWorst()
                 ? format(", worst <= %.0f %s", row.goal().worst(), row.metric().unit())
                 : "";
-        return (row.metric().higherIsBetter() ? ">= " : "<= ") + format("%.2f", bound) + worst;
+        return (row.metric().higherIsBetter() ? ">= " : "<= ")
+                + format("%.2f", row.goal().gate())
+                + worst;
     }
 
     static String verdict(Row row) {
@@ -67,9 +67,7 @@ final class Report {
                 && row.baton().max() > row.goal().worst()) {
             return MISSED;
         }
-        return row.goal().aimHolds(row.metric(), row.ratio())
-                ? "aim"
-                : row.goal().gateHolds(row.metric(), row.ratio()) ? "gate" : MISSED;
+        return row.goal().gateHolds(row.metric(), row.ratio()) ? "holds" : MISSED;
     }
 
     /**
@@ -88,9 +86,7 @@ final class Report {
                     .append(json(row.peer()));
             out.append(", \"ratio\": ").append(row.ratio() == null ? "null" : format("%.4f", row.ratio()));
             if (row.goal() != null) {
-                out.append(format(
-                        ", \"gate\": %.2f, \"aim\": %.2f",
-                        row.goal().gate(), row.goal().aim()));
+                out.append(format(", \"gate\": %.2f", row.goal().gate()));
                 out.append(format(", \"verdict\": \"%s\"", verdict(row)));
             }
             out.append(i < rows.size() - 1 ? "},\n" : "}\n");

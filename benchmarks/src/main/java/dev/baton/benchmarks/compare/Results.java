@@ -3,9 +3,11 @@ package dev.baton.benchmarks.compare;
 import dev.baton.benchmarks.server.ServerKind;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** All values of a comparison, in the order of the measurements. */
@@ -32,25 +34,30 @@ public final class Results {
             Goals.@Nullable Goal goal) {}
 
     private final Map<String, Map<Metric, Map<ServerKind, List<Double>>>> values = new LinkedHashMap<>();
+    private final Set<ServerKind> peers = EnumSet.noneOf(ServerKind.class);
 
     void add(String workload, ServerKind kind, Map<Metric, Double> round) {
+        if (kind != ServerKind.BATON) {
+            peers.add(kind);
+        }
         var metrics = values.computeIfAbsent(workload, key -> new EnumMap<>(Metric.class));
         round.forEach((metric, value) -> metrics.computeIfAbsent(metric, key -> new EnumMap<>(ServerKind.class))
                 .computeIfAbsent(kind, key -> new ArrayList<>())
                 .add(value));
     }
 
-    /** Returns a row for each workload and metric. */
+    /** Returns a row for each workload and metric: first with Apache ZooKeeper, then with an earlier build. */
     public List<Row> rows() {
         var rows = new ArrayList<Row>();
-        values.forEach(
-                (workload, metrics) -> metrics.forEach((metric, byKind) -> rows.add(row(workload, metric, byKind))));
+        for (ServerKind peer : peers.isEmpty() ? Set.of(ServerKind.APACHE) : peers) {
+            values.forEach((workload, metrics) ->
+                    metrics.forEach((metric, byKind) -> rows.add(row(workload, metric, peer, byKind))));
+        }
         return rows;
     }
 
-    private static Row row(String workload, Metric metric, Map<ServerKind, List<Double>> byKind) {
+    private static Row row(String workload, Metric metric, ServerKind kind, Map<ServerKind, List<Double>> byKind) {
         Summary baton = summary(byKind.get(ServerKind.BATON));
-        ServerKind kind = byKind.containsKey(ServerKind.EARLIER) ? ServerKind.EARLIER : ServerKind.APACHE;
         Summary peer = summary(byKind.get(kind));
         Double ratio = baton == null || peer == null || peer.median() == 0 ? null : baton.median() / peer.median();
         return new Row(

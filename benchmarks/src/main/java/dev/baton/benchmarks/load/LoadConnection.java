@@ -186,6 +186,8 @@ final class LoadConnection {
         if (measured && countsReplies) {
             counters.latency(kinds[slot], nowNanos - sentNanos[slot]);
             counters.operation();
+        } else if (countsReplies) {
+            counters.operationOutsideWindow();
         }
     }
 }

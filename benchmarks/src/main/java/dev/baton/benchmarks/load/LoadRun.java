@@ -78,7 +78,6 @@ public final class LoadRun {
             }
             long start = System.nanoTime();
             long cpu = probe.cpuNanos();
-            long written = probe.writtenBytes();
             register(group, selector);
             while (!group.stream().allMatch(LoadConnection::isIdle)) {
                 if (selector.select(LoadRun::ready, ANSWER_WITHIN_MILLIS) == 0) {
@@ -87,9 +86,15 @@ public final class LoadRun {
             }
             double seconds = (System.nanoTime() - start) / 1e9;
             cpu = probe.cpuNanos() - cpu;
-            written = probe.writtenBytes() - written;
             finish(group, selector);
-            return new LoadResult(counters.operations(), seconds, counters.reads(), counters.writes(), cpu, written, 0);
+            return new LoadResult(
+                    counters.operations(),
+                    counters.operationsOfRun(),
+                    seconds,
+                    counters.reads(),
+                    counters.writes(),
+                    cpu,
+                    0);
         } finally {
             dropAll(connections);
         }

@@ -132,6 +132,8 @@ public final class SessionChurn {
         if (counters.inWindow(now)) {
             counters.operation();
             counters.latency(Script.WRITE, now - life.startNanos);
+        } else {
+            counters.operationOutsideWindow();
         }
         if (!counters.isOver(now)) {
             start(selector, life);

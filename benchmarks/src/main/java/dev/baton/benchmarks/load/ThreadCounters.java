@@ -11,6 +11,7 @@ final class ThreadCounters {
     private final Histogram reads = new Histogram(LATENCY_NANOS_MAX, 3);
     private final Histogram writes = new Histogram(LATENCY_NANOS_MAX, 3);
     private long operations;
+    private long outsideWindow;
     private volatile boolean counted;
 
     ThreadCounters(long fromNanos, long untilNanos) {
@@ -48,6 +49,14 @@ final class ThreadCounters {
         if (!counted) {
             counted = true;
         }
+    }
+
+    void operationOutsideWindow() {
+        outsideWindow++;
+    }
+
+    long operationsOfRun() {
+        return operations + outsideWindow;
     }
 
     long operations() {

@@ -42,18 +42,16 @@ final class WindowRecorder {
             parkUntil(fromNanos, threads);
             long start = System.nanoTime();
             long cpu = probe.cpuNanos();
-            long written = probe.writtenBytes();
             long own = ownCpuNanos();
             parkUntil(untilNanos, threads);
             awaitCounted(counterss, threads);
             cpu = probe.cpuNanos() - cpu;
-            written = probe.writtenBytes() - written;
             own = ownCpuNanos() - own;
             double seconds = (System.nanoTime() - start) / 1e9;
             for (Future<Void> thread : threads) {
                 thread.get(END_WITHIN_SECONDS, TimeUnit.SECONDS);
             }
-            return sum(counterss, seconds, cpu, written, own);
+            return sum(counterss, seconds, cpu, own);
         } catch (TimeoutException e) {
             throw new LoadFailedException("the server stopped answering", e);
         } catch (ExecutionException e) {
@@ -93,7 +91,7 @@ final class WindowRecorder {
         }
     }
 
-    private LoadResult sum(List<ThreadCounters> counterss, double seconds, long cpu, long written, long own) {
+    private LoadResult sum(List<ThreadCounters> counterss, double seconds, long cpu, long own) {
         Histogram reads = counterss.get(0).reads();
         Histogram writes = counterss.get(0).writes();
         long operations = counterss.get(0).operations();
@@ -102,10 +100,12 @@ final class WindowRecorder {
             writes.add(counters.writes());
             operations += counters.operations();
         }
+        long operationsOfRun =
+                counterss.stream().mapToLong(ThreadCounters::operationsOfRun).sum();
         if (operations == 0) {
             throw new LoadFailedException("not one operation was answered in the window");
         }
-        return new LoadResult(operations, seconds, reads, writes, cpu, written, own);
+        return new LoadResult(operations, operationsOfRun, seconds, reads, writes, cpu, own);
     }
 
     private static long ownCpuNanos() {

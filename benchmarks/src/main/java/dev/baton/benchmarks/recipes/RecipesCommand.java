@@ -68,6 +68,9 @@ public final class RecipesCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         PrintWriter terminal = spec.commandLine().getOut();
         StringBuilder table = new StringBuilder(count ? COUNTS : RATIOS);
+        if (count) {
+            window.skipLoad();
+        }
         int failed = window.onEach(servers, spec.commandLine().getErr(), server -> {
             for (RecipeBench bench : benches.isEmpty() ? List.of(RecipeBench.values()) : benches) {
                 String row = count ? count(server, bench) : measure(server, bench);

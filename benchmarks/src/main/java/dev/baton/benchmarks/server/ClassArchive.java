@@ -4,20 +4,22 @@ import dev.baton.benchmarks.load.LoadFailedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
 
 /** The archive of classes that Baton's scripts write at the first start of a server. */
 final class ClassArchive {
-    private static @Nullable Path written;
+    private static final Map<String, Path> BY_CLASS_PATH = new HashMap<>();
 
     private ClassArchive() {}
 
     /** Returns the archive for a class path. The first call writes it, and the end of this process deletes it. */
-    static synchronized Path of(ServerOptions options) throws IOException {
+    static synchronized Path of(String classPath, Path home) throws IOException {
+        Path written = BY_CLASS_PATH.get(classPath);
         if (written == null) {
-            Path directory = Files.createTempDirectory(options.home(), "classes-");
-            Path archive = options.home().resolve(directory.getFileName() + ".jsa");
+            Path directory = Files.createTempDirectory(home, "classes-");
+            Path archive = home.resolve(directory.getFileName() + ".jsa");
             archive.toFile().deleteOnExit();
             int code = new ProcessBuilder(List.of(
                             Path.of(System.getProperty("java.home"), "bin", "java")
@@ -25,7 +27,7 @@ final class ClassArchive {
                             "-XX:ArchiveClassesAtExit=" + archive,
                             "-Djava.io.tmpdir=" + directory,
                             "-cp",
-                            options.classPath(),
+                            classPath,
                             ServerKind.BATON.mainClass(false),
                             "--load-classes"))
                     .redirectErrorStream(true)
@@ -39,6 +41,7 @@ final class ClassArchive {
                 throw new LoadFailedException("Java wrote no archive of Baton's classes, exit code " + code);
             }
             written = archive;
+            BY_CLASS_PATH.put(classPath, archive);
         }
         return written;
     }

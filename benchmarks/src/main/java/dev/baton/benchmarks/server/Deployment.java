@@ -1,6 +1,7 @@
 package dev.baton.benchmarks.server;
 
 import dev.baton.benchmarks.load.ProcessProbe;
+import java.util.concurrent.TimeUnit;
 
 /** The servers under load: one server, or an ensemble. */
 public interface Deployment extends ProcessProbe, AutoCloseable {
@@ -8,6 +9,21 @@ public interface Deployment extends ProcessProbe, AutoCloseable {
 
     /** Returns the port for a connection. The members share the connections, and the leader gets the first one. */
     int port(int lane);
+
+    /** Returns the bytes that the processes have written to the disk so far. */
+    long writtenBytes();
+
+    /** Waits up to a minute until the processes stop writing, so that a running snapshot counts. Returns the bytes. */
+    default long writtenBytesWhenQuiet() throws InterruptedException {
+        long written = writtenBytes();
+        long before = -1;
+        for (int i = 0; i < 300 && written != before; i++) {
+            TimeUnit.MILLISECONDS.sleep(200);
+            before = written;
+            written = writtenBytes();
+        }
+        return written;
+    }
 
     /** Returns the last lines of the servers' logs, for an error message. */
     String logTail();

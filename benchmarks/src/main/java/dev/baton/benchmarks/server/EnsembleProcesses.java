@@ -146,10 +146,9 @@ public final class EnsembleProcesses implements Deployment {
         return members.stream().mapToLong(ServerProcess::cpuNanos).sum();
     }
 
-    /** Returns the count of the disk, since all members write to the same one. */
     @Override
     public long writtenBytes() {
-        return members.get(0).writtenBytes();
+        return members.stream().mapToLong(ServerProcess::writtenBytes).sum();
     }
 
     @Override

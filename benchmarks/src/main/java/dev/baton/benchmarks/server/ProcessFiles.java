@@ -15,8 +15,6 @@ final class ProcessFiles {
     /** The length of a clock tick in {@code /proc}. Linux always reports 100 ticks per second, on every kernel. */
     private static final long NANOS_PER_TICK = 10_000_000;
 
-    private static final int SECTORS_WRITTEN_FIELD = 9;
-    private static final int SECTOR_BYTES = 512;
     private static final int USER_TIME_FIELD = 11;
     private static final int SYSTEM_TIME_FIELD = 12;
 
@@ -30,27 +28,10 @@ final class ProcessFiles {
     }
 
     /**
-     * Returns the bytes that all processes have written to the disk of a directory. The count of the process itself is
-     * too high: it includes hundreds of kilobytes of the page cache for each appended record. The method uses it only
-     * if the disk has no counters.
+     * Returns the bytes of files that a process has changed. Linux counts a whole unit of its page cache each time the
+     * unit becomes dirty. The journal of the file system does not count.
      */
-    static long writtenBytes(long pid, Path directory) {
-        try {
-            long device = ((Number) Files.getAttribute(directory, "unix:dev")).longValue();
-            String number = " " + (device >> 8 & 0xFFF) + " " + (device & 0xFF | device >> 12 & 0xFFF00) + " ";
-            for (String line : Files.readAllLines(Path.of("/proc/diskstats"))) {
-                String[] fields = line.strip().split("\\s+");
-                if (number.equals(" " + fields[0] + " " + fields[1] + " ")) {
-                    return Long.parseLong(fields[SECTORS_WRITTEN_FIELD]) * SECTOR_BYTES;
-                }
-            }
-        } catch (IOException | UnsupportedOperationException noCounters) {
-            return processWrittenBytes(pid);
-        }
-        return processWrittenBytes(pid);
-    }
-
-    private static long processWrittenBytes(long pid) {
+    static long writtenBytes(long pid) {
         return read(pid, "io")
                 .lines()
                 .filter(line -> line.startsWith("write_bytes:"))

@@ -6,12 +6,12 @@ import java.util.List;
 /** The servers that are compared. */
 public enum ServerKind {
     BATON("Baton", "dev.baton.server.main.BatonServerMain", "dev.baton.server.main.BatonServerMain"),
-    /** Baton's server from an earlier build. */
-    EARLIER("Earlier", "dev.baton.server.main.BatonServerMain", "dev.baton.server.main.BatonServerMain"),
     APACHE(
             "Apache",
             "org.apache.zookeeper.server.ZooKeeperServerMain",
-            "org.apache.zookeeper.server.quorum.QuorumPeerMain");
+            "org.apache.zookeeper.server.quorum.QuorumPeerMain"),
+    /** Baton's server from an earlier build. */
+    EARLIER("Earlier", "dev.baton.server.main.BatonServerMain", "dev.baton.server.main.BatonServerMain");
 
     private final String label;
     private final String mainClass;
@@ -33,8 +33,8 @@ public enum ServerKind {
      * a start. Apache's script opens JMX for programs on the same machine.
      */
     List<String> scriptOptions(ServerOptions options) throws IOException {
-        return this == BATON
-                ? List.of("-XX:SharedArchiveFile=" + ClassArchive.of(options))
+        return this != APACHE
+                ? List.of("-XX:SharedArchiveFile=" + ClassArchive.of(options.classPathOf(this), options.home()))
                 : List.of("-Dcom.sun.management.jmxremote", "-Dcom.sun.management.jmxremote.local.only=false");
     }
 

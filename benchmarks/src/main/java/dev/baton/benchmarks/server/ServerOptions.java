@@ -29,6 +29,10 @@ public record ServerOptions(
         return new ServerOptions(home, List.of("-Xmx2g"), System.getProperty("java.class.path"), "", false, false);
     }
 
+    String classPathOf(ServerKind kind) {
+        return kind == ServerKind.EARLIER ? earlierClassPath : classPath;
+    }
+
     public ServerOptions withJvmOptions(List<String> options) {
         return new ServerOptions(home, options, classPath, earlierClassPath, adminServer, likeScripts);
     }

@@ -101,8 +101,7 @@ public final class ServerProcess implements Deployment {
         if (!options.likeScripts() || kind == ServerKind.APACHE) {
             command.add("-Dlogback.configurationFile=" + directory.resolve("logback.xml"));
         }
-        String classPath = kind == ServerKind.EARLIER ? options.earlierClassPath() : options.classPath();
-        command.addAll(List.of("-cp", classPath, kind.mainClass(member)));
+        command.addAll(List.of("-cp", options.classPathOf(kind), kind.mainClass(member)));
         command.add(directory.resolve("zoo.cfg").toString());
         startNanos = System.nanoTime();
         return new ProcessBuilder(command)
@@ -153,8 +152,7 @@ public final class ServerProcess implements Deployment {
                 throw new LoadFailedException(kind.label() + " server ended with " + process.exitValue() + logTail());
             }
             // A starting server may accept a connection and never reply, so the time limit is short at first. A server
-            // on a busy
-            // machine may need longer, so the limit grows.
+            // on a busy machine may need longer, so the limit grows.
             try (var connection = RawConnection.open(port, answerWithinMillis)) {
                 connection.call(firstRequest);
                 return Duration.ofNanos(System.nanoTime() - startNanos);
@@ -185,7 +183,7 @@ public final class ServerProcess implements Deployment {
 
     @Override
     public long writtenBytes() {
-        return ProcessFiles.writtenBytes(pid(), directory);
+        return ProcessFiles.writtenBytes(pid());
     }
 
     /** Returns the bytes of physical memory that the process uses now. */

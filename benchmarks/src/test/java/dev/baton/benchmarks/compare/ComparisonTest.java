@@ -49,6 +49,7 @@ class ComparisonTest {
             }
             assertThat(told).anyMatch(line -> line.startsWith(workload.label()));
         }
+        assertThat(row(results, "mix-90-10", Metric.DISK).baton()).isNotNull();
         assertThat(home).isEmptyDirectory();
     }
 

@@ -20,17 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a server that fails never produces a result. */
 class LoadRunTest {
-    private static final ProcessProbe NO_METERS = new ProcessProbe() {
-        @Override
-        public long cpuNanos() {
-            return 0;
-        }
-
-        @Override
-        public long writtenBytes() {
-            return 0;
-        }
-    };
+    private static final ProcessProbe NO_METERS = () -> 0;
 
     /** Determines the reply of the fake server to a request. */
     private interface Answer {

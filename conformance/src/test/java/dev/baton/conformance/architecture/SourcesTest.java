@@ -57,7 +57,7 @@ class SourcesTest {
         "cli, 8019",
         "testing, 6728",
         "simulation, 16351",
-        "benchmarks, 6382"
+        "benchmarks, 6429"
     })
     void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {
         int lines = 0;
