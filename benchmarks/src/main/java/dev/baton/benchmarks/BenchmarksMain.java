@@ -4,6 +4,7 @@ import dev.baton.benchmarks.backup.BackupCommand;
 import dev.baton.benchmarks.clients.ClientsCommand;
 import dev.baton.benchmarks.compare.CompareCommand;
 import dev.baton.benchmarks.recipes.RecipesCommand;
+import dev.baton.benchmarks.scale.ScaleCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -12,7 +13,13 @@ import picocli.CommandLine.Command;
         name = "benchmarks",
         mixinStandardHelpOptions = true,
         description = "Measures Baton against Apache ZooKeeper.",
-        subcommands = {CompareCommand.class, ClientsCommand.class, RecipesCommand.class, BackupCommand.class})
+        subcommands = {
+            CompareCommand.class,
+            ClientsCommand.class,
+            RecipesCommand.class,
+            BackupCommand.class,
+            ScaleCommand.class
+        })
 public final class BenchmarksMain {
     private BenchmarksMain() {}
 

@@ -1,5 +1,6 @@
 package dev.baton.benchmarks.compare;
 
+import dev.baton.benchmarks.load.BenchNodes;
 import dev.baton.benchmarks.load.Frames;
 import dev.baton.benchmarks.load.LoadResult;
 import dev.baton.benchmarks.load.LoadRun;
@@ -43,7 +44,6 @@ public enum LifeWorkload {
     };
 
     private static final int ZNODE_BYTES = 100;
-    private static final int CHILDREN = 1000;
     private static final int LANES = 16;
     private static final int DEPTH = 64;
     private static final int ANSWER_WITHIN_MILLIS = 60_000;
@@ -73,10 +73,7 @@ public enum LifeWorkload {
         values.put(Metric.START, millis(server.awaitServing(Frames.getData("/"))));
         // The compiler and the last steps of the start still work for some seconds.
         TimeUnit.NANOSECONDS.sleep(plan.warmUp().toNanos());
-        long cpuBefore = server.cpuNanos();
-        long nanosBefore = System.nanoTime();
-        TimeUnit.NANOSECONDS.sleep(plan.measure().toNanos());
-        values.put(Metric.IDLE_CPU, 100.0 * (server.cpuNanos() - cpuBefore) / (System.nanoTime() - nanosBefore));
+        values.put(Metric.IDLE_CPU, server.cpuPercentDuring(plan.measure()));
         values.put(Metric.RESIDENT, server.residentBytes() / 1e6);
         values.put(Metric.THREADS, (double) server.threads());
         return values;
@@ -92,7 +89,7 @@ public enum LifeWorkload {
                 server.port(),
                 LANES,
                 DEPTH,
-                lane -> Scripts.creates(lane, LANES, plan.znodes(), ZNODE_BYTES, LifeWorkload::path),
+                lane -> Scripts.creates(lane, LANES, plan.znodes(), ZNODE_BYTES, BenchNodes::member),
                 server);
         values.put(Metric.THROUGHPUT, load.operationsPerSecond());
         values.put(Metric.CPU, load.serverCpuMicrosPerOperation());
@@ -100,7 +97,7 @@ public enum LifeWorkload {
         values.put(Metric.DISK, (double) (server.writtenBytesWhenQuiet() - writtenBefore) / plan.znodes());
         values.put(Metric.HEAP, (double) (server.liveHeapBytes() - emptyHeap) / plan.znodes());
 
-        byte[] lastNode = Frames.getData(path(plan.znodes() - 1));
+        byte[] lastNode = Frames.getData(BenchNodes.member(plan.znodes() - 1));
         server.stop();
         server.restart();
         values.put(Metric.RESTART_CLEAN, millis(server.awaitServing(lastNode)));
@@ -113,19 +110,10 @@ public enum LifeWorkload {
     private static void createParents(int port, int znodes) throws IOException {
         try (var connection = RawConnection.open(port, ANSWER_WITHIN_MILLIS)) {
             connection.call(Frames.create(Scripts.ROOT, null, 0));
-            for (int i = 0; i < znodes; i += CHILDREN) {
-                connection.call(Frames.create(parent(i), null, 0));
+            for (int i = 0; i < znodes; i += BenchNodes.GROUP_SIZE) {
+                connection.call(Frames.create(BenchNodes.group(i), null, 0));
             }
         }
-    }
-
-    private static String parent(int znode) {
-        return Scripts.ROOT + "/group-" + znode / CHILDREN;
-    }
-
-    /** Returns a path with a name of 19 bytes, as members of a group often have. */
-    private static String path(int znode) {
-        return String.format("%s/member-%012d", parent(znode), znode);
     }
 
     private static double millis(Duration duration) {

@@ -4,9 +4,22 @@ import java.io.IOException;
 
 /** Creates the znodes that scripts use. */
 public final class BenchNodes {
+    /** The number of znodes with the same parent in a large data tree. */
+    public static final int GROUP_SIZE = 1000;
+
     private static final int ANSWER_WITHIN_MILLIS = 60_000;
 
     private BenchNodes() {}
+
+    /** Returns the parent of a znode of a large data tree. */
+    public static String group(int znode) {
+        return Scripts.ROOT + "/group-" + znode / GROUP_SIZE;
+    }
+
+    /** Returns the path of a znode of a large data tree. Its name has 19 bytes, as members of a group often have. */
+    public static String member(int znode) {
+        return group(znode) + "/member-" + (100_000_000_000L + znode);
+    }
 
     /** Creates the root and a znode for each connection. None of them may exist. */
     public static void create(int port, int connections) throws IOException {

@@ -68,14 +68,24 @@ public final class RawConnection implements AutoCloseable {
 
     /** Returns the body of the reply to the last request. Watch events that arrive before the reply are dropped. */
     public WireReader awaitReply() throws IOException {
+        return awaitReply(lastXid);
+    }
+
+    /** Sends a ping and waits for its reply. */
+    public void ping() throws IOException {
+        channel.write(ByteBuffer.wrap(Frames.ping()).putInt(Frames.XID_AT, ReservedXids.PING));
+        awaitReply(ReservedXids.PING);
+    }
+
+    private WireReader awaitReply(int xid) throws IOException {
         while (true) {
             var reader = new WireReader(readFrame());
             ReplyHeader header = ReplyHeader.read(reader);
             if (header.xid() == ReservedXids.NOTIFICATION) {
                 continue;
             }
-            if (header.xid() != lastXid) {
-                throw new LoadFailedException("reply has xid " + header.xid() + ", expected " + lastXid);
+            if (header.xid() != xid) {
+                throw new LoadFailedException("reply has xid " + header.xid() + ", expected " + xid);
             }
             if (header.err() != 0) {
                 throw new LoadFailedException("request failed: " + describe(header.err()));
@@ -111,6 +121,11 @@ public final class RawConnection implements AutoCloseable {
 
     int lastXid() {
         return lastXid;
+    }
+
+    /** Closes the connection without a request. The session stays until it expires. */
+    public void drop() throws IOException {
+        channel.close();
     }
 
     /** Closes the session, then the connection. */

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,16 +17,28 @@ import org.jspecify.annotations.Nullable;
  * no member is a server of another kind. Not thread-safe.
  */
 public final class EnsembleProcesses implements Deployment {
+    /** The number of voters in an ensemble with observers. */
+    public static final int VOTERS = 3;
+
+    private static final String SECRET = "sessionSecret=of the benchmarks";
     private static final long SERVES_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(120);
     private static final long PAUSE_NANOS = 20_000_000;
 
     private final ServerKind kind;
+    private final ServerOptions options;
+    private final IntFunction<List<String>> configurations;
     private final List<ServerProcess> members = new ArrayList<>();
     private final List<Integer> portsLeaderFirst = new ArrayList<>();
     private final @Nullable PeerFaultProxies links;
 
-    private EnsembleProcesses(ServerKind kind, @Nullable PeerFaultProxies links) {
+    private EnsembleProcesses(
+            ServerKind kind,
+            ServerOptions options,
+            IntFunction<List<String>> configurations,
+            @Nullable PeerFaultProxies links) {
         this.kind = kind;
+        this.options = options;
+        this.configurations = configurations;
         this.links = links;
     }
 
@@ -40,23 +53,53 @@ public final class EnsembleProcesses implements Deployment {
         for (int i = 0; i < size; i++) {
             ports.add(new MemberPorts(Ports.free(), Ports.free()));
         }
-        var ensemble = new EnsembleProcesses(kind, proxied ? PeerFaultProxies.between(ports) : null);
+        PeerFaultProxies links = proxied ? PeerFaultProxies.between(ports) : null;
+        var configurations = new ArrayList<List<String>>();
+        for (int id = 1; id <= size; id++) {
+            configurations.add(configuration(kind, id, ports, links));
+        }
+        var ensemble = new EnsembleProcesses(kind, options, id -> configurations.get(id - 1), links);
+        ensemble.growTo(size);
+        return ensemble;
+    }
+
+    /**
+     * Configures three voters and some observers of Baton, and starts none of them. Each member has a loopback address
+     * of its own, because all voters use the same {@code observerMasterPort}.
+     *
+     * @param observerMasters whether the followers serve the observers
+     */
+    public static EnsembleProcesses withObservers(ServerOptions options, int observers, boolean observerMasters)
+            throws IOException {
+        // Many members share few cores, so the limits tolerate long pauses.
+        var lines = new ArrayList<>(List.of("tickTime=2000", "initLimit=10", "syncLimit=5", SECRET));
+        if (observerMasters) {
+            lines.add("observerMasterPort=" + Ports.free());
+        }
+        for (int id = 1; id <= VOTERS + observers; id++) {
+            String role = id <= VOTERS ? "participant" : "observer";
+            lines.add("server.%d=127.0.0.%d:%d:%d:%s".formatted(id, id, Ports.free(), Ports.free(), role));
+        }
+        return new EnsembleProcesses(ServerKind.BATON, options, id -> lines, null);
+    }
+
+    /** Starts configured members in the order of their numbers until {@code size} of them run. */
+    public void growTo(int size) throws IOException {
         try {
-            for (int id = 1; id <= size; id++) {
-                List<String> lines = ensemble.configuration(id, ports);
-                ensemble.members.add(ServerProcess.start(kind, options, Ports.free(), id, lines));
+            for (int id = members.size() + 1; id <= size; id++) {
+                members.add(ServerProcess.start(kind, options, Ports.free(), id, configurations.apply(id)));
             }
-            return ensemble;
         } catch (IOException | RuntimeException e) {
-            ensemble.close();
+            close();
             throw e;
         }
     }
 
-    private List<String> configuration(int id, List<MemberPorts> ports) throws IOException {
+    private static List<String> configuration(
+            ServerKind kind, int id, List<MemberPorts> ports, @Nullable PeerFaultProxies links) throws IOException {
         var lines = new ArrayList<>(List.of("tickTime=500", "initLimit=20", "syncLimit=4"));
         if (kind != ServerKind.APACHE) {
-            lines.add("sessionSecret=of the benchmarks");
+            lines.add(SECRET);
             lines.add("silenceLimit=2");
         }
         for (int other = 1; other <= ports.size(); other++) {

@@ -186,6 +186,14 @@ public final class ServerProcess implements Deployment {
         return ProcessFiles.writtenBytes(pid());
     }
 
+    /** Waits for some time, and returns the share of one core that the process has used meanwhile, in percent. */
+    public double cpuPercentDuring(Duration time) throws InterruptedException {
+        long cpuBefore = cpuNanos();
+        long nanosBefore = System.nanoTime();
+        TimeUnit.NANOSECONDS.sleep(time.toNanos());
+        return 100.0 * (cpuNanos() - cpuBefore) / (System.nanoTime() - nanosBefore);
+    }
+
     /** Returns the bytes of physical memory that the process uses now. */
     public long residentBytes() {
         return ProcessFiles.status(pid(), "VmRSS") * 1024;
@@ -206,14 +214,24 @@ public final class ServerProcess implements Deployment {
      * server does not serve.
      */
     String mode() {
+        return reported("srvr", "Mode:");
+    }
+
+    /** Returns a value of {@code mntr}, such as {@code zk_watch_count}. The text is empty if there is none. */
+    public String monitored(String name) {
+        return reported("mntr", name + "\t");
+    }
+
+    /** Returns the rest of the line with a prefix in the answer to a four-letter word. */
+    private String reported(String word, String prefix) {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), PROBE_MILLIS_MAX);
             socket.setSoTimeout(PROBE_MILLIS_MAX);
-            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
+            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
             String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return answer.lines()
-                    .filter(line -> line.startsWith("Mode: "))
-                    .map(line -> line.substring("Mode: ".length()).strip())
+                    .filter(line -> line.startsWith(prefix))
+                    .map(line -> line.substring(prefix.length()).strip())
                     .findFirst()
                     .orElse("");
         } catch (IOException notThere) {

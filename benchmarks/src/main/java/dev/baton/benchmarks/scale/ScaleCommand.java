@@ -1,0 +1,107 @@
+package dev.baton.benchmarks.scale;
+
+import dev.baton.benchmarks.load.BenchNodes;
+import dev.baton.benchmarks.load.LoadFailedException;
+import dev.baton.benchmarks.server.ServerOptions;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The command {@code scale}: measures the costs of Baton's server at several sizes. */
+@Command(
+        name = "scale",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        showDefaultValues = true,
+        description = "Grows Baton's server through several sizes, and prints its costs at each size.",
+        footer = "Ends with 1 if a server failed. Each session needs a file descriptor (ulimit -n).")
+public final class ScaleCommand implements Callable<Integer> {
+    private static final int FAILED = 1;
+
+    enum Part {
+        SESSIONS,
+        WATCHES,
+        ZNODES,
+        OBSERVERS
+    }
+
+    @Spec
+    CommandSpec spec = CommandSpec.create();
+
+    @Option(names = "--parts", split = ",", description = "What grows.")
+    List<Part> parts = List.of(Part.values());
+
+    @Option(names = "--sessions", split = ",", description = "Numbers of idle sessions.")
+    List<Integer> sessions = List.of(1_000, 10_000, 20_000);
+
+    @Option(names = "--watches", split = ",", description = "Numbers of watches, in whole thousands.")
+    List<Integer> watches = List.of(1_000_000, 3_000_000, 10_000_000);
+
+    @Option(names = "--znodes", split = ",", description = "Numbers of znodes of 100 B, in whole thousands.")
+    List<Integer> znodes = List.of(1_000_000, 3_000_000, 10_000_000);
+
+    @Option(names = "--observers", split = ",", description = "Numbers of observers beside three voters.")
+    List<Integer> observers = List.of(0, 5, 10);
+
+    @Option(names = "--seconds", description = "Length of a measurement of CPU time.")
+    double seconds = 10;
+
+    @Option(names = "--warmup", description = "Seconds before each such measurement.")
+    double warmUp = 10;
+
+    @Option(names = "--jvm", description = "JVM options of the servers.")
+    String jvm = "-Xmx6g";
+
+    @Option(names = "--home", description = "Directory for the servers' files, instead of a temporary one.")
+    @Nullable
+    Path home;
+
+    @Override
+    public Integer call() throws Exception {
+        if (Stream.concat(watches.stream(), znodes.stream())
+                .anyMatch(size -> size <= 0 || size % BenchNodes.GROUP_SIZE != 0)) {
+            throw new ParameterException(spec.commandLine(), "--watches and --znodes take whole thousands");
+        }
+        PrintWriter terminal = spec.commandLine().getOut();
+        Path directory = home == null ? Files.createTempDirectory("baton-bench-") : home;
+        var options = ServerOptions.under(directory)
+                .withJvmOptions(List.of(jvm.strip().split("\\s+")));
+        var growth = new Growth(options, duration(warmUp), duration(seconds), terminal);
+        terminal.println(Growth.HEADER);
+        try {
+            for (Part part : parts) {
+                switch (part) {
+                    case SESSIONS -> growth.sessions(ascending(sessions));
+                    case WATCHES -> growth.watches(ascending(watches));
+                    case ZNODES -> growth.znodes(ascending(znodes));
+                    case OBSERVERS -> {
+                        growth.observers(ascending(observers), false);
+                        growth.observers(ascending(observers), true);
+                    }
+                }
+            }
+            return 0;
+        } catch (LoadFailedException e) {
+            spec.commandLine().getErr().println(e.getMessage());
+            return FAILED;
+        }
+    }
+
+    private static List<Integer> ascending(List<Integer> sizes) {
+        return sizes.stream().sorted().toList();
+    }
+
+    private static Duration duration(double seconds) {
+        return Duration.ofMillis((long) (seconds * 1000));
+    }
+}

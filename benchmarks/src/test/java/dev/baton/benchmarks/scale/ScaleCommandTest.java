@@ -1,0 +1,56 @@
+package dev.baton.benchmarks.scale;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Runs the command with small sizes on real servers. */
+class ScaleCommandTest {
+    @TempDir
+    private Path home;
+
+    @Test
+    void sessionsWatchesAndZnodesTakeHeap() {
+        String out =
+                run("--parts=SESSIONS,WATCHES,ZNODES", "--sessions=200", "--watches=10000,20000", "--znodes=10000");
+
+        String memory = " \\| \\d+ \\| [1-9][\\d,]* \\| [1-9][\\d,]* \\| ";
+        assertThat(out)
+                .containsPattern("200 idle sessions" + memory + "CPU: ")
+                .containsPattern("10,000 watches" + memory + "CPU: ")
+                .containsPattern("20,000 watches" + memory + "CPU: ")
+                .containsPattern("10,000 znodes" + memory + "start: ");
+    }
+
+    /** The command itself fails if the leader serves another number of observers than it should. */
+    @Test
+    @EnabledIfSystemProperty(named = "baton.full", matches = "true")
+    void observersFollowTheLeaderOrAFollower() {
+        assertThat(run("--parts=OBSERVERS", "--observers=1"))
+                .contains("| 1 observers without `observerMasterPort` |", "| 1 observers with `observerMasterPort` |");
+    }
+
+    private String run(String... options) {
+        var out = new StringWriter();
+        var err = new StringWriter();
+
+        int exit = new CommandLine(new ScaleCommand())
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute(Stream.concat(
+                                Stream.of("--seconds=0.1", "--warmup=0.1", "--jvm=-Xmx256m", "--home=" + home),
+                                Stream.of(options))
+                        .toArray(String[]::new));
+
+        assertThat(exit).as("%s%n%s", out, err).isZero();
+        assertThat(home).isEmptyDirectory();
+        return out.toString();
+    }
+}
