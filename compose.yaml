@@ -1,4 +1,5 @@
 # An ensemble of three members on this machine. Clients connect to localhost:2181,localhost:2182,localhost:2183.
+# The console of member 1 is at http://localhost:8080/.
 #
 #   mvn -q -B -ntp -DskipTests -pl cli -am package
 #   docker compose up --build --detach --wait
@@ -9,25 +10,27 @@ services:
     image: baton:0.1.0-SNAPSHOT
     build: { context: ., dockerfile: reference-server/Dockerfile }
     restart: unless-stopped
-    ports: ["127.0.0.1:2181:2181"]
+    ports: ["127.0.0.1:2181:2181", "127.0.0.1:8080:8080"]
     volumes: ["data1:/data", "log1:/datalog"]
-    environment: &zoo1
+    environment:
       ZOO_MY_ID: "1"
-      ZOO_TICK_TIME: "500"
-      ZOO_INIT_LIMIT: "20"
-      ZOO_SYNC_LIMIT: "8"
-      ZOO_SERVERS: server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888;2181 server.3=zoo3:2888:3888;2181
+      ZOO_CFG_EXTRA: admin.serverAddress=0.0.0.0
+      <<: &member
+        ZOO_TICK_TIME: "500"
+        ZOO_INIT_LIMIT: "20"
+        ZOO_SYNC_LIMIT: "8"
+        ZOO_SERVERS: server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888;2181 server.3=zoo3:2888:3888;2181
   zoo2:
     image: baton:0.1.0-SNAPSHOT
     restart: unless-stopped
     ports: ["127.0.0.1:2182:2181"]
     volumes: ["data2:/data", "log2:/datalog"]
-    environment: { <<: *zoo1, ZOO_MY_ID: "2" }
+    environment: { <<: *member, ZOO_MY_ID: "2" }
   zoo3:
     image: baton:0.1.0-SNAPSHOT
     restart: unless-stopped
     ports: ["127.0.0.1:2183:2181"]
     volumes: ["data3:/data", "log3:/datalog"]
-    environment: { <<: *zoo1, ZOO_MY_ID: "3" }
+    environment: { <<: *member, ZOO_MY_ID: "3" }
 
 volumes: { data1: , data2: , data3: , log1: , log2: , log3: }

@@ -2,6 +2,13 @@
 groups:
   - name: baton
     rules:
+      # A server that is down has no series. So this rule knows an ensemble by its series of the last week.
+      - alert: AllServersDown
+        expr: max by (job) (max_over_time(baton_ready[7d])) unless max by (job) (baton_ready)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No server of {{ $labels.job }} answers. All members are down, or the standalone server is.
       - alert: NoQuorum
         expr: max by (job) (baton_ready) == 0
         for: 1m

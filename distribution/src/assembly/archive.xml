@@ -29,6 +29,10 @@
       <outputDirectory>monitoring</outputDirectory>
     </fileSet>
     <fileSet>
+      <directory>../client-bindings/monitoring</directory>
+      <outputDirectory>monitoring</outputDirectory>
+    </fileSet>
+    <fileSet>
       <directory>../docs</directory>
       <outputDirectory>docs</outputDirectory>
       <includes>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import ch.qos.logback.classic.Level;
 import dev.baton.testing.ExtensionFixtures.Log;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -163,7 +164,7 @@ class BatonExtensionTest {
     @Test
     void endsTheFaultsOfATestAndKeepsItsEvidence() throws IOException {
         EngineExecutionResults results;
-        try (ServerLogLevel info = new ServerLogLevel()) {
+        try (ServerLogLevel info = new ServerLogLevel(Level.INFO)) {
             results = run(ExtensionFixtures.LeavesFaults.class);
         }
         results.testEvents().assertStatistics(stats -> stats.succeeded(1).failed(1));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.CreateOptions;
@@ -235,7 +236,7 @@ class EmbeddedBatonTest {
 
     @Test
     void keepsTheLogOfEachServer() throws InterruptedException {
-        try (ServerLogLevel info = new ServerLogLevel();
+        try (ServerLogLevel debug = new ServerLogLevel(Level.DEBUG);
                 EmbeddedBaton server = EmbeddedBaton.start();
                 EmbeddedBaton other = EmbeddedBaton.start();
                 BatonClient client = connect(server)) {
@@ -243,6 +244,17 @@ class EmbeddedBatonTest {
             String opened = "session opened id=0x" + Long.toHexString(client.sessionId());
             assertThat(server.log()).contains(opened);
             assertThat(other.log()).doesNotContain(opened);
+        }
+    }
+
+    @Test
+    void logsNoOrdinarySessionAtInfo() throws InterruptedException {
+        try (ServerLogLevel info = new ServerLogLevel(Level.INFO);
+                EmbeddedBaton server = EmbeddedBaton.start()) {
+            try (BatonClient client = connect(server)) {
+                client.sync("/");
+            }
+            assertThat(server.log()).contains("serving mode=").doesNotContain("session opened", "session ended");
         }
     }
 

@@ -5,13 +5,13 @@ import ch.qos.logback.classic.Logger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Lets the servers log at the level INFO, which a build can have turned off. */
+/** Lets the servers log at a level that a build can have turned off. */
 final class ServerLogLevel implements AutoCloseable {
     private final Logger servers = (Logger) LoggerFactory.getLogger("dev.baton.server");
     private final @Nullable Level before = servers.getLevel();
 
-    ServerLogLevel() {
-        servers.setLevel(Level.INFO);
+    ServerLogLevel(Level level) {
+        servers.setLevel(level);
     }
 
     @Override

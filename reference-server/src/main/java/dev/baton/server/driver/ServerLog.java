@@ -43,36 +43,40 @@ final class ServerLog implements ServerEvents {
 
     @Override
     public void sessionOpened(long sessionId, int timeoutMillis, ClientChannel channel) {
-        if (mayWrite()) {
-            LOG.info("session opened id={} timeoutMillis={} client={}", hex(sessionId), timeoutMillis, channel.peer());
+        if (LOG.isDebugEnabled() && mayWrite()) {
+            LOG.debug("session opened id={} timeoutMillis={} client={}", hex(sessionId), timeoutMillis, channel.peer());
         }
     }
 
     @Override
     public void sessionResumed(long sessionId, int timeoutMillis, ClientChannel channel) {
-        if (mayWrite()) {
-            LOG.info("session resumed id={} timeoutMillis={} client={}", hex(sessionId), timeoutMillis, channel.peer());
+        if (LOG.isDebugEnabled() && mayWrite()) {
+            LOG.debug(
+                    "session resumed id={} timeoutMillis={} client={}", hex(sessionId), timeoutMillis, channel.peer());
         }
     }
 
     @Override
     public void sessionUpgraded(long sessionId, int timeoutMillis) {
-        if (mayWrite()) {
-            LOG.info("local session upgraded id={} timeoutMillis={}", hex(sessionId), timeoutMillis);
+        if (LOG.isDebugEnabled() && mayWrite()) {
+            LOG.debug("local session upgraded id={} timeoutMillis={}", hex(sessionId), timeoutMillis);
         }
     }
 
     @Override
     public void sessionEnded(
             long sessionId, boolean expired, int ephemeralCount, long zxid, @Nullable ClientChannel channel) {
-        if (mayWrite()) {
-            LOG.info(
-                    "session ended id={} reason={} ephemerals={} zxid={} client={}",
-                    hex(sessionId),
-                    expired ? "expired" : "closed",
-                    ephemeralCount,
-                    hex(zxid),
-                    channel == null ? "-" : channel.peer());
+        // An expiry is a fault. The runbook finds its cause in these lines.
+        Level level = expired ? Level.INFO : Level.DEBUG;
+        if (LOG.isEnabledForLevel(level) && mayWrite()) {
+            LOG.atLevel(level)
+                    .log(
+                            "session ended id={} reason={} ephemerals={} zxid={} client={}",
+                            hex(sessionId),
+                            expired ? "expired" : "closed",
+                            ephemeralCount,
+                            hex(zxid),
+                            channel == null ? "-" : channel.peer());
         }
     }
 

@@ -42,10 +42,10 @@ class ComposeFileIT {
         try {
             services.forEach((name, service) -> {
                 assertThat(KEYS).containsAll(service.keySet());
-                assertThat(((List<String>) service.get("ports")))
-                        .singleElement()
-                        .asString()
-                        .endsWith(":2181");
+                List<String> ports = (List<String>) service.get("ports");
+                assertThat(ports).allMatch(port -> port.startsWith("127.0.0.1:"));
+                assertThat(ports.stream().map(port -> port.substring(port.lastIndexOf(':') + 1)))
+                        .isEqualTo(name.equals("zoo1") ? List.of("2181", "8080") : List.of("2181"));
                 containers.add(new BatonContainer(TestImages.baton())
                         .withNetwork(network)
                         .withNetworkAliases(name)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.baton.server.ChangingEnsemble;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,16 +18,19 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.opentest4j.TestAbortedException;
 
-/** The dashboard and the alert rules query only series that a server has. */
+/** The dashboard and the alert rules query only series that a server has, and each alert fires when it should. */
 @Timeout(180)
 class MonitoringFilesTest {
     private static final Path FILES = Path.of("monitoring");
+    private static final Path ALERT_TESTS = Path.of("src/test/resources/alerts-test.yml");
 
     /** A name that is not a function, with what must be removed before the search. */
     private static final Pattern NAME = Pattern.compile("\\b[a-z][a-z_]+\\b(?!\\()");
 
-    private static final Pattern NO_NAME = Pattern.compile("\\{[^}]*}|\\[[^]]*]|\\w+ by \\([^)]*\\)|\\bor\\b");
+    private static final Pattern NO_NAME =
+            Pattern.compile("\\{[^}]*}|\\[[^]]*]|\\w+ by \\([^)]*\\)|\\b(?:or|unless)\\b");
 
     @Test
     void allSeriesExist(@TempDir Path dir) throws IOException {
@@ -48,6 +52,29 @@ class MonitoringFilesTest {
                 .forEach(queried::add));
         assertThat(queried).contains("baton_ready", "quorum_size").doesNotContain("rate", "by");
         assertThat(series(dir)).containsAll(queried);
+    }
+
+    @Test
+    void eachAlertHasATestAndAPageInTheRunbook() throws IOException {
+        Set<String> alerts = found(Files.readString(FILES.resolve("alerts.yml")), "- alert: (\\w+)");
+        assertThat(found(Files.readString(ALERT_TESTS), "alertname=\"(\\w+)")).isEqualTo(alerts);
+        assertThat(Files.readString(Path.of("../docs/runbook/README.md"))).contains(alerts);
+    }
+
+    @Test
+    void eachAlertFiresWhenItShould() throws IOException, InterruptedException {
+        Process promtool;
+        try {
+            promtool = new ProcessBuilder("promtool", "test", "rules", ALERT_TESTS.toString())
+                    .redirectErrorStream(true)
+                    .start();
+        } catch (IOException e) {
+            throw new TestAbortedException("the tests of the alerts need promtool of Prometheus", e);
+        }
+        String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(promtool.waitFor()).as(output).isZero();
+        // promtool only warns if it does not find the rules.
+        assertThat(output).contains("SUCCESS").doesNotContain("WARNING");
     }
 
     /** The other port for HTTP executes commands. */

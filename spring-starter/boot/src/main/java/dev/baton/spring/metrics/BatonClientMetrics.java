@@ -1,27 +1,12 @@
 package dev.baton.spring.metrics;
 
+import dev.baton.bindings.metrics.ConnectionMetrics;
 import dev.baton.client.BatonClient;
-import dev.baton.client.event.ConnectionState;
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tags;
-import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.util.EnumMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
-/**
- * Registers meters for clients. The tag {@code client} has the client's name. Thread-safe.
- *
- * <ul>
- *   <li>{@code baton.client.connected}: 1 while the client has a session on a server, otherwise 0.
- *   <li>{@code baton.client.session.timeout}: session timeout that the server has granted.
- *   <li>{@code baton.client.session.proven}: remaining session lease, or 0 if the session can have expired.
- *   <li>{@code baton.client.state.changes}: number of state changes, with the new state in the tag {@code state}.
- * </ul>
- */
+/** Registers the {@link ConnectionMetrics} of clients. The tag {@code client} has the client's name. Thread-safe. */
 public final class BatonClientMetrics implements MeterBinder {
     private final Map<String, BatonClient> clients;
 
@@ -36,44 +21,6 @@ public final class BatonClientMetrics implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        clients.forEach((name, client) -> bind(registry, Tags.of("client", name), client));
-    }
-
-    private static void bind(MeterRegistry registry, Tags tags, BatonClient client) {
-        Gauge.builder("baton.client.connected", client, c -> c.state().isConnected() ? 1 : 0)
-                .description("1 while the client has a session on a server, otherwise 0")
-                .tags(tags)
-                .register(registry);
-        TimeGauge.builder(
-                        "baton.client.session.timeout",
-                        client,
-                        TimeUnit.MILLISECONDS,
-                        c -> c.sessionTimeout().toMillis())
-                .description("Session timeout that the server has granted")
-                .tags(tags)
-                .register(registry);
-        TimeGauge.builder(
-                        "baton.client.session.proven",
-                        client,
-                        TimeUnit.NANOSECONDS,
-                        c -> c.remainingLease().toNanos())
-                .description("Remaining session lease: time in which the server cannot expire the session")
-                .tags(tags)
-                .register(registry);
-        Map<ConnectionState, Counter> entered = new EnumMap<>(ConnectionState.class);
-        for (ConnectionState state : ConnectionState.values()) {
-            entered.put(
-                    state,
-                    Counter.builder("baton.client.state.changes")
-                            .description("Number of changes to this connection state")
-                            .tags(tags.and("state", state.name()))
-                            .register(registry));
-        }
-        client.addListener(change -> {
-            Counter counter = entered.get(change.current());
-            if (counter != null && !change.isInitial()) {
-                counter.increment();
-            }
-        });
+        clients.forEach((name, client) -> new ConnectionMetrics(client, name).bindTo(registry));
     }
 }

@@ -1,0 +1,77 @@
+package dev.baton.bindings.metrics;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.event.ConnectionState;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.TimeGauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Metrics of the connection and the session of one client. All have the tag {@code client}. Thread-safe.
+ *
+ * <ul>
+ *   <li>{@code baton.client.connected}: 1 while the client has a session on a server, otherwise 0.
+ *   <li>{@code baton.client.session.timeout}: session timeout that the server has granted.
+ *   <li>{@code baton.client.session.proven}: remaining session lease, or 0 if the session can have expired.
+ *   <li>{@code baton.client.state.changes}: number of state changes, with the new state in the tag {@code state}.
+ * </ul>
+ */
+public final class ConnectionMetrics implements MeterBinder {
+    private final BatonClient client;
+    private final Tags tags;
+
+    /**
+     * Creates the metrics, which {@link #bindTo} registers.
+     *
+     * @param name the value of the tag {@code client}
+     */
+    public ConnectionMetrics(BatonClient client, String name) {
+        this.client = client;
+        this.tags = Tags.of("client", name);
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        Gauge.builder("baton.client.connected", client, c -> c.state().isConnected() ? 1 : 0)
+                .description("1 while the client has a session on a server, otherwise 0")
+                .tags(tags)
+                .register(registry);
+        TimeGauge.builder(
+                        "baton.client.session.timeout",
+                        client,
+                        TimeUnit.MILLISECONDS,
+                        c -> c.sessionTimeout().toMillis())
+                .description("Session timeout that the server has granted")
+                .tags(tags)
+                .register(registry);
+        TimeGauge.builder(
+                        "baton.client.session.proven",
+                        client,
+                        TimeUnit.NANOSECONDS,
+                        c -> c.remainingLease().toNanos())
+                .description("Remaining session lease: time in which the server cannot expire the session")
+                .tags(tags)
+                .register(registry);
+        Map<ConnectionState, Counter> entered = new EnumMap<>(ConnectionState.class);
+        for (ConnectionState state : ConnectionState.values()) {
+            entered.put(
+                    state,
+                    Counter.builder("baton.client.state.changes")
+                            .description("Number of changes to this connection state")
+                            .tags(tags.and("state", state.name()))
+                            .register(registry));
+        }
+        client.addListener(change -> {
+            Counter counter = entered.get(change.current());
+            if (counter != null && !change.isInitial()) {
+                counter.increment();
+            }
+        });
+    }
+}
