@@ -433,7 +433,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * thread.
      */
     @CanIgnoreReturnValue
-    public ListenerRegistration addListener(ConnectionStateListener listener) {
+    public ListenerRegistration addConnectionStateListener(ConnectionStateListener listener) {
         return driver.addListener(listener);
     }
 
@@ -469,7 +469,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
             }
         };
         // on the event loop, so that a slow callback of the application does not delay the result
-        try (ListenerRegistration unused = addRecipeListener(change -> decide.accept(change.current()))) {
+        try (ListenerRegistration unused = addRecipeListener(change -> decide.accept(change.state()))) {
             decide.accept(state());
             return connected.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {

@@ -16,12 +16,15 @@ import java.util.zip.GZIPOutputStream;
  * @param <T> the type of the value
  */
 public interface DataCodec<T> {
-    /** Converts text to UTF-8. */
-    DataCodec<String> UTF_8 =
-            of(text -> text.getBytes(StandardCharsets.UTF_8), bytes -> new String(bytes, StandardCharsets.UTF_8));
+    /** Returns a codec that converts text to UTF-8. */
+    static DataCodec<String> utf8() {
+        return of(text -> text.getBytes(StandardCharsets.UTF_8), bytes -> new String(bytes, StandardCharsets.UTF_8));
+    }
 
-    /** Leaves bytes as they are. */
-    DataCodec<byte[]> BYTES = of(bytes -> bytes, bytes -> bytes);
+    /** Returns a codec that leaves bytes as they are. */
+    static DataCodec<byte[]> bytes() {
+        return of(bytes -> bytes, bytes -> bytes);
+    }
 
     /** Returns the bytes of a value. */
     byte[] encode(T value);

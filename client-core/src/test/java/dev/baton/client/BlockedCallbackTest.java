@@ -52,7 +52,7 @@ class BlockedCallbackTest {
         try (FakeServer server = new FakeServer(FakeServer::wellBehaved);
                 BatonClient client = connect(server)) {
             client.getData("/x"); // connects, so that no change of the state waits for the callback
-            client.addListener(state -> block());
+            client.addConnectionStateListener(state -> block());
             blocked.await();
             long start = System.nanoTime();
             assertThat(client.getData("/x").data()).hasSize(3);

@@ -319,10 +319,10 @@ class ClientDriverTest {
         };
         try (FakeServer server = new FakeServer(once)) {
             BatonClient client = BatonClient.connect(options(server.address()));
-            client.addListener(change -> told.add("application " + change.current()));
-            ClientHooks.addListener(client, change -> told.add("recipe " + change.current()));
-            ListenerRegistration silent = client.addListener(change -> told.add("closed " + change.current()));
-            client.addListener(change -> {
+            client.addConnectionStateListener(change -> told.add("application " + change.state()));
+            ClientHooks.addListener(client, change -> told.add("recipe " + change.state()));
+            ListenerRegistration silent = client.addConnectionStateListener(change -> told.add("closed " + change.state()));
+            client.addConnectionStateListener(change -> {
                 throw new IllegalStateException("a listener that fails");
             });
             silent.close();
@@ -363,7 +363,7 @@ class ClientDriverTest {
         List<ConnectionStateChange> changes = new CopyOnWriteArrayList<>();
         try (FakeServer server = new FakeServer(flooding);
                 BatonClient client = BatonClient.connect(options(server.address()))) {
-            client.addListener(changes::add);
+            client.addConnectionStateListener(changes::add);
             client.addWatchAsync("/x", dev.baton.data.AddWatchMode.PERSISTENT, event -> {
                         awaitQuietly(release);
                         seen.incrementAndGet();
@@ -377,7 +377,7 @@ class ClientDriverTest {
             await().atMost(Duration.ofSeconds(60)).until(() -> seen.get() == events);
             assertThat(changes)
                     .hasSizeBetween(1, 2)
-                    .extracting(ConnectionStateChange::current)
+                    .extracting(ConnectionStateChange::state)
                     .isSubsetOf(ConnectionState.CONNECTING, ConnectionState.CONNECTED)
                     .endsWith(ConnectionState.CONNECTED);
             assertThat(server.accepted.get()).isEqualTo(1);

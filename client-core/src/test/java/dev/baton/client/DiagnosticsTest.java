@@ -163,7 +163,7 @@ class DiagnosticsTest {
                 BatonClient client = BatonClient.connect(fake.address())) {
             assertThat(client.isCallbackThread()).isFalse();
             CompletableFuture<Throwable> refusal = new CompletableFuture<>();
-            client.addListener(state -> {
+            client.addConnectionStateListener(state -> {
                 try {
                     assertThat(client.isCallbackThread()).isTrue();
                     client.getData("/x");

@@ -72,7 +72,7 @@ class LeakTest {
             String address = stage == Stage.REFUSED ? "127.0.0.1:1" : server.address();
             List<CompletableFuture<?>> calls = new ArrayList<>();
             BatonClient client = BatonClient.connect(ClientOptions.of(address).withCloseTimeout(Duration.ofMillis(50)));
-            client.addListener(change -> {});
+            client.addConnectionStateListener(change -> {});
             calls.add(client.getDataAsync("/x"));
             calls.add(client.addWatchAsync("/x", AddWatchMode.PERSISTENT, event -> {}));
             if (stage == Stage.CONNECTED) {

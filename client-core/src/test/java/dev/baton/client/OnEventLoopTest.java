@@ -125,10 +125,10 @@ class OnEventLoopTest {
         try (FakeServer server = new FakeServer(once)) {
             BatonClient client = BatonClient.connect(options(server));
             await().atMost(SECONDS_30).until(() -> client.state() == ConnectionState.CONNECTED);
-            client.addListener(change -> told.add("application " + change.current()));
+            client.addConnectionStateListener(change -> told.add("application " + change.state()));
             ClientHooks.addListener(
                     ClientHooks.onEventLoop(client),
-                    change -> ClientHooks.runCallback(client, () -> told.add("recipe " + change.current())));
+                    change -> ClientHooks.runCallback(client, () -> told.add("recipe " + change.state())));
             asked.complete(null);
             await().atMost(SECONDS_30).until(() -> told.contains("application SUSPENDED"));
             client.close();

@@ -49,8 +49,8 @@ class ReconnectTest {
                 BatonClient client = BatonClient.connect(fake.address())) {
             client.getData("/x");
             BlockingQueue<Long> back = new LinkedBlockingQueue<>();
-            client.addListener(change -> {
-                if (change.current() == ConnectionState.CONNECTED && !change.isInitial()) {
+            client.addConnectionStateListener(change -> {
+                if (change.state() == ConnectionState.CONNECTED && !change.isInitial()) {
                     back.add(System.nanoTime());
                 }
             });

@@ -35,7 +35,7 @@ class ThreadsTest {
     private static long nanosUntilThreadsEnd() {
         awaitEnd("the threads of other tests");
         BatonClient client = BatonClient.connect("127.0.0.1:1");
-        CompletableFuture<LockHandle> lock = Mutex.on(client, "/lock").lockAsync(Duration.ofMinutes(1));
+        CompletableFuture<LockHandle> lock = Mutex.on(client, "/lock").acquireAsync(Duration.ofMinutes(1));
         LeaderLatch latch = LeaderLatch.on(client, "/leader").start();
         ServiceDiscovery.on(client, "/services").register(ServiceInstance.of("orders", "a", "host", 1));
         assertThat(latch.isLeader()).isFalse();

@@ -12,7 +12,7 @@ import java.util.concurrent.CountDownLatch;
  *
  * <pre>{@code
  * try (ClientPause pause = ClientPause.of(first)) {
- *     second.lock(...); // succeeds after the session timeout of the first client
+ *     second.acquire(...); // succeeds after the session timeout of the first client
  * }
  * }</pre>
  */

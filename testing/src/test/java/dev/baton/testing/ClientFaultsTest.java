@@ -25,8 +25,8 @@ class ClientFaultsTest {
     @Test
     void aPausedClientLosesItsLockAndLearnsItLater(BatonClient first, TestMember server) throws InterruptedException {
         List<ConnectionState> states = new CopyOnWriteArrayList<>();
-        first.addListener(change -> states.add(change.current()));
-        LockHandle lost = Mutex.on(first, "/paused").lock(LIMIT);
+        first.addConnectionStateListener(change -> states.add(change.state()));
+        LockHandle lost = Mutex.on(first, "/paused").acquire(LIMIT);
         CompletableFuture<?> read;
         int before;
         try (BatonClient second = BatonClient.connect(server.connectString());
@@ -34,7 +34,7 @@ class ClientFaultsTest {
             // On a busy machine, the short session can end before the pause, too.
             before = states.size();
             read = first.existsAsync("/paused");
-            LockHandle next = Mutex.on(second, "/paused").lock(LIMIT);
+            LockHandle next = Mutex.on(second, "/paused").acquire(LIMIT);
             assertThat(next.fencingToken()).isGreaterThan(lost.fencingToken());
             assertThat(states).hasSize(before);
             assertThat(read).isNotDone();

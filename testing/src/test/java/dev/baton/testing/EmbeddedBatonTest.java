@@ -112,7 +112,7 @@ class EmbeddedBatonTest {
         try (EmbeddedBaton server = EmbeddedBaton.start();
                 BatonClient victim = connect(server);
                 BatonClient other = connect(server)) {
-            victim.addListener(changes::add);
+            victim.addConnectionStateListener(changes::add);
             victim.create("/e", DATA, CreateOptions.of(CreateMode.EPHEMERAL));
             other.sync("/");
             assertThat(server.sessionCount()).isEqualTo(2);
@@ -124,7 +124,7 @@ class EmbeddedBatonTest {
             await().atMost(LIMIT)
                     .untilAsserted(() -> assertThat(changes)
                             .anyMatch(change ->
-                                    change.current() == ConnectionState.LOST && change.oldSessionId() == session));
+                                    change.state() == ConnectionState.LOST && change.oldSessionId() == session));
             assertThat(server.expireSession(session)).isFalse();
         }
     }

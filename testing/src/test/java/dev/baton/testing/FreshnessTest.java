@@ -56,7 +56,7 @@ class FreshnessTest {
         writing = BatonClient.connect(server.connectString());
         // This listener runs before the copies learn of the resumed session. From here on all replies to them are held.
         ClientHooks.addListener(reading, change -> {
-            if (holding.get() && change.current() == ConnectionState.CONNECTED) {
+            if (holding.get() && change.state() == ConnectionState.CONNECTED) {
                 proxy.hold(Direction.TO_CLIENT);
             }
         });
@@ -80,7 +80,7 @@ class FreshnessTest {
 
     @Test
     void aTreeCacheIsResyncingUntilItShowsMissedChanges() throws Exception {
-        try (TreeCache cache = TreeCache.open(reading, ROOT)) {
+        try (TreeCache cache = TreeCache.on(reading, ROOT).start()) {
             cache.ready().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
             assertThat(text(cache)).isEqualTo("old");
             List<Look> looks = missAChange(cache::freshness, () -> text(cache).equals("new"));
@@ -92,7 +92,7 @@ class FreshnessTest {
 
     @Test
     void aStreamIsResyncingUntilItHasReportedMissedChanges() throws Exception {
-        try (WatchStream stream = WatchStream.open(reading, ROOT);
+        try (WatchStream stream = WatchStream.on(reading, ROOT).start();
                 StreamIterator items = stream.iterator()) {
             stream.ready().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
             untilResynced(items);

@@ -54,7 +54,7 @@ class SessionExpiryTest {
         Queue<ConnectionState> states = new ConcurrentLinkedQueue<>();
         try (BatonClient victim = BatonClient.connect(servers.connectString());
                 BatonClient other = BatonClient.connect(servers.connectString())) {
-            victim.addListener(change -> states.add(change.current()));
+            victim.addConnectionStateListener(change -> states.add(change.state()));
             victim.create("/e", null, CreateOptions.of(CreateMode.EPHEMERAL));
             long id = victim.sessionId();
             byte[] password = secret == null ? SessionExpiry.password(id) : SessionExpiry.password(id, secret);

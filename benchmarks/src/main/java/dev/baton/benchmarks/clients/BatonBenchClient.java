@@ -42,7 +42,7 @@ public record BatonBenchClient(BatonClient client) implements BenchClient {
 
     @Override
     public AutoCloseable warmCache(String root, int nodes) throws Exception {
-        TreeCache cache = TreeCache.open(client, root);
+        TreeCache cache = TreeCache.on(client, root).start();
         cache.ready().get(CACHE_WITHIN_SECONDS, TimeUnit.SECONDS);
         int found = cache.snapshot().size();
         if (found <= nodes) {
@@ -63,7 +63,7 @@ public record BatonBenchClient(BatonClient client) implements BenchClient {
 
             @Override
             public void acquire() throws InterruptedException {
-                handle = mutex.lock(ACQUIRE_WITHIN);
+                handle = mutex.acquire(ACQUIRE_WITHIN);
             }
 
             @Override

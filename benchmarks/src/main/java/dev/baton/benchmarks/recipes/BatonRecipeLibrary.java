@@ -88,7 +88,7 @@ final class BatonRecipeLibrary implements RecipeLibrary {
 
     @Override
     public Queue queue(String path) {
-        SimpleQueue<byte[]> queue = SimpleQueue.on(client, path, DataCodec.BYTES);
+        SimpleQueue<byte[]> queue = SimpleQueue.on(client, path, DataCodec.bytes());
         return new Queue() {
             @Override
             public void put(byte[] item) throws InterruptedException {

@@ -52,7 +52,7 @@ public final class LockCommand implements Callable<Integer> {
         CountDownLatch released = new CountDownLatch(1);
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(() -> end(running.get(), client::close, released), "baton-lock-signal"));
-        try (LockHandle lock = Mutex.on(client, path).lock(Duration.ofNanos((long) (waitSeconds * 1e9)))) {
+        try (LockHandle lock = Mutex.on(client, path).acquire(Duration.ofNanos((long) (waitSeconds * 1e9)))) {
             ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
             builder.environment().put("BATON_FENCING_TOKEN", Long.toString(lock.fencingToken()));
             Process process = builder.start();

@@ -84,10 +84,10 @@ class RecipeMetricsTest {
         LockOptions options = LockOptions.DEFAULT.withListener(new LockMetrics(registry, "ledgers"));
         assertThat(lost(LostReason.NODE_DELETED)).isZero();
         Timer hold = registry.get("baton.lock.hold").tag("lock", "ledgers").timer();
-        Mutex.on(client, "/locks/a", options).lock(LIMIT).release();
+        Mutex.on(client, "/locks/a", options).acquire(LIMIT).release();
         awaitThat(() -> hold.count() == 1);
-        LockHandle held = Mutex.on(client, "/locks/b", options).lock(LIMIT);
-        assertThat(Mutex.on(client, "/locks/b", options).tryLock()).isEmpty();
+        LockHandle held = Mutex.on(client, "/locks/b", options).acquire(LIMIT);
+        assertThat(Mutex.on(client, "/locks/b", options).tryAcquire()).isEmpty();
         awaitThat(() ->
                 waits("ok").count() == 2 && waits(GaveUpReason.BUSY.name()).count() == 1);
         get(client.deleteAsync(held.path()));

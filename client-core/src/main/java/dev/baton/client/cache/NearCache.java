@@ -45,7 +45,8 @@ public final class NearCache implements AutoCloseable {
     private final String root;
     private final Cache<String, Entry> entries;
     private volatile Trust trust = new Trust(0, false);
-    private final ListenerRegistration states;
+    private final AtomicBoolean started = new AtomicBoolean();
+    private volatile ListenerRegistration states = () -> {};
     private volatile Freshness freshness = new Freshness(Freshness.Level.STALE, Instant.now(), 0);
     private volatile @Nullable ListenerRegistration watch;
     private volatile boolean closed;
@@ -85,34 +86,42 @@ public final class NearCache implements AutoCloseable {
         this.source = source;
         this.root = root;
         entries = emptyStore(bytesMax);
-        states = source.addStateListener(this::stateChanged);
     }
 
-    /**
-     * Opens a cache for a znode and all its descendants, with the default maximum size. Returns at once; until the
-     * watch exists, reads go to the server.
-     */
+    /** Returns a cache for a znode and all its descendants, with the default maximum size. Sends no request. */
     @CheckReturnValue
-    public static NearCache open(BatonClient client, String root) {
-        return open(client, root, DEFAULT_BYTES_MAX);
+    public static NearCache on(BatonClient client, String root) {
+        return on(client, root, DEFAULT_BYTES_MAX);
     }
 
     /**
-     * Opens a cache with a maximum size.
+     * Returns a cache with a maximum size.
      *
      * @param bytesMax maximum for data and paths, in bytes
      */
     @CheckReturnValue
-    public static NearCache open(BatonClient client, String root, long bytesMax) {
-        return open(new ClientSource(ClientHooks.onEventLoop(client)), root, bytesMax);
+    public static NearCache on(BatonClient client, String root, long bytesMax) {
+        return on(new ClientSource(ClientHooks.onEventLoop(client)), root, bytesMax);
     }
 
-    static NearCache open(Source source, String root, long bytesMax) {
-        NearCache cache = new NearCache(source, root, bytesMax);
-        if (source.isConnected()) {
-            cache.renewWatch();
+    static NearCache on(Source source, String root, long bytesMax) {
+        return new NearCache(source, root, bytesMax);
+    }
+
+    /**
+     * Watches the znodes until {@link #close}. Returns at once; until the watch exists, reads go to the server. The first
+     * read starts the cache, too. A second call does nothing.
+     */
+    public NearCache start() {
+        if (!started.get() && !started.getAndSet(true) && !closed) {
+            states = source.addStateListener(this::stateChanged);
+            if (closed) {
+                states.close();
+            } else if (source.isConnected()) {
+                renewWatch();
+            }
         }
-        return cache;
+        return this;
     }
 
     /** Creates the store. The metadata for native images names its classes, which depend on these settings. */
@@ -138,6 +147,7 @@ public final class NearCache implements AutoCloseable {
         if (!isInside(path)) {
             throw new IllegalArgumentException("'" + path + "' is not below the cache's root " + root);
         }
+        start();
         Trust now = trust;
         Entry entry = entries.getIfPresent(path);
         if (entry != null && now.live() && entry.epoch() == now.epoch()) {
@@ -182,7 +192,7 @@ public final class NearCache implements AutoCloseable {
     // ---- on the event loop, in the server's order ----
 
     private void stateChanged(ConnectionStateChange change) {
-        ConnectionState now = change.current();
+        ConnectionState now = change.state();
         if (now.isConnected()) {
             if (change.opensNewSession() || watch == null) {
                 renewWatch();

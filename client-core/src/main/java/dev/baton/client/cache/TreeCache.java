@@ -35,20 +35,25 @@ public final class TreeCache implements AutoCloseable {
         driver = new TreeMirrorDriver(client, root, withData);
     }
 
-    /** Opens a cache of a znode and all its descendants. Returns at once and reads them in the background. */
+    /** Returns a cache of a znode and all its descendants. Sends no request. */
     @CheckReturnValue
-    public static TreeCache open(BatonClient client, String root) {
-        TreeCache cache = new TreeCache(client, root, true);
-        cache.driver.start();
-        return cache;
+    public static TreeCache on(BatonClient client, String root) {
+        return new TreeCache(client, root, true);
     }
 
-    /** Opens a cache as {@link #open(BatonClient, String)} does, which keeps stats but no data. */
+    /** Returns a cache as {@link #on} does, which keeps stats but no data. */
     @CheckReturnValue
-    public static TreeCache openWithoutData(BatonClient client, String root) {
-        TreeCache cache = new TreeCache(client, root, false);
-        cache.driver.start();
-        return cache;
+    public static TreeCache withoutData(BatonClient client, String root) {
+        return new TreeCache(client, root, false);
+    }
+
+    /**
+     * Reads the znodes in the background, and follows them until {@link #close}. Returns at once. The first read, wait or
+     * listener starts the cache, too. A second call does nothing.
+     */
+    public TreeCache start() {
+        driver.start();
+        return this;
     }
 
     /**

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -52,13 +53,14 @@ final class TreeMirrorDriver implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Deque<TreeMirrorOutput.Ask> pendingReads = new ArrayDeque<>();
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
+    private final AtomicBoolean started = new AtomicBoolean();
     private int reading;
     private boolean watching;
     private boolean watchRequested;
     private long watchEpoch;
     private boolean closed;
     private volatile Freshness freshness = new Freshness(Freshness.Level.STALE, Instant.now(), 0);
-    private @Nullable ListenerRegistration states;
+    private volatile @Nullable ListenerRegistration states;
     private @Nullable ListenerRegistration watch;
 
     /** Receives the items. All methods run on the callback thread, one at a time. */
@@ -123,14 +125,22 @@ final class TreeMirrorDriver implements AutoCloseable {
         this.mirror = new TreeMirror(root, withData);
     }
 
+    /** Starts the mirror, unless it was started or closed before. */
     void start() {
-        states = ClientHooks.addListener(client, this::stateChanged);
-        if (client.state().isConnected()) {
+        if (started.get() || started.getAndSet(true)) {
+            return;
+        }
+        ListenerRegistration listening = ClientHooks.addListener(client, this::stateChanged);
+        states = listening;
+        if (freshness.level() == Freshness.Level.ENDED) {
+            listening.close();
+        } else if (client.state().isConnected()) {
             step(new TreeMirrorInput.Up(false));
         }
     }
 
     CompletableFuture<Void> ready() {
+        start();
         return CallbackFuture.of(ready.copy(), task -> ClientHooks.runCallback(client, task), unused -> {});
     }
 
@@ -139,6 +149,7 @@ final class TreeMirrorDriver implements AutoCloseable {
         if (ClientHooks.isCallbackThread(client)) {
             throw new IllegalStateException("blocking call on the client's callback thread; use ready()");
         }
+        start();
         try {
             ready.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
             return true;
@@ -166,6 +177,7 @@ final class TreeMirrorDriver implements AutoCloseable {
                 added.begin();
             }
         });
+        start();
         return added;
     }
 
@@ -175,6 +187,7 @@ final class TreeMirrorDriver implements AutoCloseable {
 
     /** Reads from the copy. Returns null before the copy is complete for the first time. */
     <T> @Nullable T look(Function<TreeMirror, T> question) {
+        start();
         lock.lock();
         try {
             return mirror.isSyncedOnce() ? question.apply(mirror) : null;
@@ -224,7 +237,7 @@ final class TreeMirrorDriver implements AutoCloseable {
     }
 
     private void stateChanged(ConnectionStateChange change) {
-        ConnectionState now = change.current();
+        ConnectionState now = change.state();
         if (now.isConnected()) {
             step(new TreeMirrorInput.Up(!change.opensNewSession() && watching));
         } else if (now != ConnectionState.CONNECTING) {

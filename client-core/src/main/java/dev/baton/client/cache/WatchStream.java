@@ -45,22 +45,29 @@ public final class WatchStream implements Flow.Publisher<StreamItem>, AutoClosea
         driver = new TreeMirrorDriver(client, root, true);
     }
 
-    /** Opens a stream of the changes of a znode and all its descendants. */
+    /** Returns a stream of the changes of a znode and all its descendants. Sends no request. */
     @CheckReturnValue
-    public static WatchStream open(BatonClient client, String root) {
-        return open(client, root, DEFAULT_BUFFER_ITEMS, ForkJoinPool.commonPool());
+    public static WatchStream on(BatonClient client, String root) {
+        return on(client, root, DEFAULT_BUFFER_ITEMS, ForkJoinPool.commonPool());
     }
 
     /**
-     * Opens a stream with a buffer size and the executor that subscribers run on.
+     * Returns a stream with a buffer size and the executor that subscribers run on.
      *
      * @param bufferItems number of items that the stream keeps for a slow subscriber
      */
     @CheckReturnValue
-    public static WatchStream open(BatonClient client, String root, int bufferItems, Executor executor) {
-        WatchStream stream = new WatchStream(client, root, bufferItems, executor);
-        stream.driver.start();
-        return stream;
+    public static WatchStream on(BatonClient client, String root, int bufferItems, Executor executor) {
+        return new WatchStream(client, root, bufferItems, executor);
+    }
+
+    /**
+     * Reads the znodes in the background, and follows them until {@link #close}. Returns at once. The first subscriber
+     * or wait starts the stream, too. A second call does nothing.
+     */
+    public WatchStream start() {
+        driver.start();
+        return this;
     }
 
     /** Returns how current the stream is. */

@@ -54,7 +54,7 @@ final class JfrEvents {
         StateChanged event = new StateChanged();
         if (event.isEnabled()) {
             event.previous = change.previous().name();
-            event.current = change.current().name();
+            event.current = change.state().name();
             event.reason = change.reason().name();
             event.detail = change.detail();
             event.sessionId = change.newSessionId() == 0 ? change.oldSessionId() : change.newSessionId();

@@ -416,7 +416,7 @@ public final class SessionDriver {
                 callbacks.add(output, completion(fail.operation()));
             } else if (output instanceof SessionOutput.StateChanged changed) {
                 stateChanged(changed.change());
-                ended |= changed.change().current() == ConnectionState.CLOSED;
+                ended |= changed.change().state() == ConnectionState.CLOSED;
                 callbacks.add(changed);
             } else if (output instanceof SessionOutput.Deliver deliver) {
                 callbacks.add(deliver);

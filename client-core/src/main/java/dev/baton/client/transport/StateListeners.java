@@ -39,7 +39,7 @@ final class StateListeners {
         callbackThread.execute(() -> {
             entries.add(entry);
             entry.onStateChange(new ConnectionStateChange(
-                    last.current(), last.current(), last.reason(), last.detail(), 0, last.newSessionId()));
+                    last.state(), last.state(), last.reason(), last.detail(), 0, last.newSessionId()));
             if (entry.closed.get()) {
                 entry.remove();
             }

@@ -35,7 +35,7 @@ final class StateLog {
     /** Logs a change of the state. Only the event loop calls this method. */
     void changed(ConnectionStateChange change) {
         timeline.add(change);
-        ConnectionState state = change.current();
+        ConnectionState state = change.state();
         if (state == ConnectionState.LOST) {
             LOG.warn("the session is lost, with its locks, leaderships and ephemeral znodes: {}", change);
         } else if (state == ConnectionState.AUTH_FAILED) {
@@ -64,7 +64,7 @@ final class StateLog {
                 "no server has answered for {} s, and requests wait until their timeout. Check the servers and their"
                         + " addresses. state={} last event: {}",
                 waitedSeconds,
-                timeline.lastChange().change().current(),
+                timeline.lastChange().change().state(),
                 timeline.lastEvent());
         waitedSeconds += WARNING_INTERVAL_SECONDS;
     }

@@ -119,7 +119,7 @@ class NearCacheSimTest {
             if (random.nextBoolean()) {
                 connect(true);
             }
-            cache = NearCache.open(this, ROOT, 1 << 20);
+            cache = NearCache.on(this, ROOT, 1 << 20).start();
             int steps = 200 + random.nextInt(400);
             for (int i = 0; i < steps; i++) {
                 switch (random.nextInt(14)) {

@@ -91,7 +91,7 @@ class NearCacheTest {
 
     @Test
     void keepsNoMoreBytesThanItMay() throws InterruptedException {
-        try (NearCache cache = NearCache.open(source, "/", 20 * NODE_BYTES)) {
+        try (NearCache cache = NearCache.on(source, "/", 20 * NODE_BYTES).start()) {
             source.watches.get(0).complete(() -> {});
             for (int i = 0; i < 200; i++) {
                 assertThat(cache.get("/n" + i)).isPresent();
@@ -102,7 +102,7 @@ class NearCacheTest {
 
     @Test
     void saysHowFarItCanBeTrusted() {
-        NearCache cache = NearCache.open(source, "/", 1 << 20);
+        NearCache cache = NearCache.on(source, "/", 1 << 20).start();
         assertThat(cache.freshness().level()).isEqualTo(Level.RESYNCING);
         source.watches.get(0).complete(() -> {});
         assertThat(cache.freshness().level()).isEqualTo(Level.LIVE);
@@ -125,7 +125,7 @@ class NearCacheTest {
 
     @Test
     void oneWatchIsEnoughForACacheThatIsOpenedWhileTheClientConnects() {
-        try (NearCache cache = NearCache.open(source, "/", 1 << 20)) {
+        try (NearCache cache = NearCache.on(source, "/", 1 << 20).start()) {
             source.tell(ConnectionState.CONNECTING, ConnectionState.CONNECTED, ConnectionStateReason.SESSION_OPENED, 1);
             assertThat(source.watches).hasSize(1);
             source.watches.get(0).complete(() -> {});
@@ -135,7 +135,7 @@ class NearCacheTest {
 
     @Test
     void aWatchThatCannotBeHadIsAskedForAgainWhileTheConnectionGoesOn() {
-        try (NearCache cache = NearCache.open(source, "/", 1 << 20)) {
+        try (NearCache cache = NearCache.on(source, "/", 1 << 20).start()) {
             source.watches.get(0).completeExceptionally(new IllegalStateException("too late"));
             assertThat(cache.freshness().level()).isEqualTo(Level.RESYNCING);
             source.later.get(0).run();

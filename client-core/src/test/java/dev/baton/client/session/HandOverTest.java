@@ -112,7 +112,7 @@ class HandOverTest {
     void listenersReceiveTheLossOfAResumedSessionThatHasExpired() {
         MachineRig rig = resuming();
         rig.answerHandshake(new ConnectResponse(0, 0, 0, new byte[16], false));
-        assertThat(rig.changes.get(0).current()).isEqualTo(ConnectionState.LOST);
+        assertThat(rig.changes.get(0).state()).isEqualTo(ConnectionState.LOST);
         assertThat(rig.changes.get(0).reason()).isEqualTo(ConnectionStateReason.EXPIRED_BY_SERVER);
         rig.awaitDial();
         rig.up();

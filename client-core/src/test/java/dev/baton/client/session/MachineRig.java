@@ -229,7 +229,7 @@ final class MachineRig {
             case STATE_CHANGED -> {
                 ConnectionStateChange change = ((SessionOutput.StateChanged) output).change();
                 changes.add(change);
-                log.add("state " + change.current());
+                log.add("state " + change.state());
             }
             case TRACE -> {
                 if (((SessionOutput.Trace) output).warning()) {

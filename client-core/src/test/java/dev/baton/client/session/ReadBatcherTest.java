@@ -183,7 +183,7 @@ class ReadBatcherTest {
         List<Probe> later = submit(get("/a"), get("/b"));
         rig.refuse(rig.nextSent(), 5, ErrorCode.SESSION_EXPIRED);
         later.forEach(read -> read.error(SessionExpiredException.class));
-        assertThat(rig.changes.get(rig.changes.size() - 2).current()).isEqualTo(ConnectionState.LOST);
+        assertThat(rig.changes.get(rig.changes.size() - 2).state()).isEqualTo(ConnectionState.LOST);
     }
 
     @Test

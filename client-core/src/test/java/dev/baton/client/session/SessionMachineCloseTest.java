@@ -26,7 +26,7 @@ class SessionMachineCloseTest {
     private static final long CLOSE_TIMEOUT = MachineRig.config().closeTimeoutNanos();
 
     private static List<ConnectionState> states(MachineRig rig) {
-        return rig.changes.stream().map(change -> change.current()).toList();
+        return rig.changes.stream().map(change -> change.state()).toList();
     }
 
     private static SessionConfig config(boolean readOnly, boolean sasl, List<HostPort> hosts) {

@@ -119,7 +119,7 @@ class SessionMachineConnectTest {
         assertThat(rig.handshake.password()).isEqualTo(PASSWORD);
         rig.accept();
         assertThat(rig.changes)
-                .extracting(c -> c.current())
+                .extracting(c -> c.state())
                 .containsExactly(ConnectionState.CONNECTED, ConnectionState.SUSPENDED, ConnectionState.CONNECTED);
         assertThat(rig.changes.get(2).reason()).isEqualTo(ConnectionStateReason.SESSION_RESUMED);
         assertThat(rig.changes.get(2).opensNewSession()).isFalse();

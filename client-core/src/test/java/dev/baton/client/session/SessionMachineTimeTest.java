@@ -77,7 +77,7 @@ class SessionMachineTimeTest {
         rig.now += TIMEOUT_MILLIS * MILLI * 3 / 4;
         rig.accept();
         assertThat(rig.changes)
-                .extracting(c -> c.current())
+                .extracting(c -> c.state())
                 .containsExactly(
                         ConnectionState.CONNECTED,
                         ConnectionState.SUSPENDED,

@@ -42,11 +42,11 @@ class ApiConventionsTest {
 
     /** Methods that wait until another participant acts. */
     private static final Set<String> WAITING =
-            Set.of("lock", "acquire", "take", "await", "enter", "leave", "awaitConnected", "awaitReady");
+            Set.of("acquire", "take", "await", "enter", "leave", "awaitConnected", "awaitReady");
 
     /** Further methods that wait for other participants. */
     private static final Pattern WAITING_VARIANTS =
-            Pattern.compile("await\\w+|tryLock|withLock|tryAcquire|poll|next|run|drain");
+            Pattern.compile("await\\w+|withLock|tryAcquire|poll|next|run|drain");
 
     /** Types that users build. Results are records with public constructors. */
     private static final Pattern OPTIONS =
@@ -184,7 +184,7 @@ class ApiConventionsTest {
         List<String> wrong = new ArrayList<>();
         methods(name)
                 .filter(method -> method.getReturnType() == ListenerRegistration.class)
-                .filter(method -> !method.getName().equals("addListener")
+                .filter(method -> !method.getName().matches("add(ConnectionState)?Listener")
                         && !method.getName().startsWith("addWatch"))
                 .forEach(method -> wrong.add("is not called addListener: " + method));
         types(name)

@@ -145,7 +145,7 @@ class CachesIT {
     @Test
     void aStreamTellsWhatIsThereAndThenEveryChange() throws InterruptedException {
         writer.create(root + "/a", bytes("1"));
-        try (WatchStream stream = WatchStream.open(watching, root);
+        try (WatchStream stream = WatchStream.on(watching, root).start();
                 StreamIterator changes = stream.iterator()) {
             assertThat(items(changes, 3)).containsExactly("PRESENT =0", "PRESENT /a=1", "RESYNCED");
             Stat stat = writer.setData(root + "/a", bytes("2"));
@@ -166,7 +166,7 @@ class CachesIT {
         for (String name : List.of("/once", "/twice", "/gone", "/reborn")) {
             writer.create(root + name, bytes("0"));
         }
-        try (WatchStream stream = WatchStream.open(watching, root);
+        try (WatchStream stream = WatchStream.on(watching, root).start();
                 StreamIterator changes = stream.iterator()) {
             items(changes, 6);
             whileCut(() -> {
@@ -206,7 +206,7 @@ class CachesIT {
     void aSubscriberThatIsTooSlowIsToldOfTheGap() throws InterruptedException {
         CompletableFuture<Flow.Subscription> subscribed = new CompletableFuture<>();
         List<String> seen = new java.util.concurrent.CopyOnWriteArrayList<>();
-        try (WatchStream stream = WatchStream.open(watching, root, 8, java.util.concurrent.ForkJoinPool.commonPool())) {
+        try (WatchStream stream = WatchStream.on(watching, root, 8, java.util.concurrent.ForkJoinPool.commonPool()).start()) {
             stream.ready().join();
             stream.subscribe(new Flow.Subscriber<>() {
                 @Override
@@ -244,7 +244,7 @@ class CachesIT {
     @Test
     void aTreeCacheEqualsTheTreeAfterCutsAtAnyTime() throws Throwable {
         Random random = new Random(7);
-        try (TreeCache cache = TreeCache.open(watching, root)) {
+        try (TreeCache cache = TreeCache.on(watching, root).start()) {
             for (int round = 0; round < 4; round++) {
                 for (int i = 0; i < 40; i++) {
                     change(random);
@@ -304,7 +304,7 @@ class CachesIT {
     void aListenerOfATreeCacheReceivesTheCurrentStateAndThenChanges() throws InterruptedException {
         List<String> seen = new java.util.concurrent.CopyOnWriteArrayList<>();
         writer.create(root + "/n", bytes("1"));
-        try (TreeCache cache = TreeCache.open(watching, root)) {
+        try (TreeCache cache = TreeCache.on(watching, root).start()) {
             cache.addListener(new TreeCacheListener() {
                 @Override
                 public void onChange(StreamItem.Change change) {
@@ -328,7 +328,7 @@ class CachesIT {
     void anExpiredSessionIsFollowedByAFullComparison() throws InterruptedException {
         try (BatonClient shortLived = BatonClient.connect(
                         ClientOptions.of(proxy.connectString()).withSessionTimeout(Duration.ofSeconds(2)));
-                TreeCache cache = TreeCache.open(shortLived, root)) {
+                TreeCache cache = TreeCache.on(shortLived, root).start()) {
             cache.ready().join();
             long session = shortLived.sessionId();
             proxy.refuse();
@@ -349,7 +349,7 @@ class CachesIT {
     @Test
     void aNearCacheAnswersWithoutRequestsAndNeverWithWhatHasChanged() throws Throwable {
         writer.create(root + "/x", bytes("1"));
-        try (NearCache cache = NearCache.open(watching, root, 10_000)) {
+        try (NearCache cache = NearCache.on(watching, root, 10_000).start()) {
             await().atMost(LIMIT).until(() -> cache.freshness().level() == Freshness.Level.LIVE);
             assertThat(cache.getAsync(root + "/x")
                             .get(30, TimeUnit.SECONDS)
@@ -410,7 +410,7 @@ class CachesIT {
         }
         creations.forEach(CompletableFuture::join);
         long before = packetsReceived();
-        try (TreeCache cache = TreeCache.open(watching, root)) {
+        try (TreeCache cache = TreeCache.on(watching, root).start()) {
             cache.ready().join();
             long loaded = packetsReceived();
             whileCut(() -> {});

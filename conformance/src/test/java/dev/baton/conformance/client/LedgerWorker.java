@@ -58,7 +58,7 @@ final class LedgerWorker {
     void work() throws InterruptedException {
         Duration step = Duration.ofMillis(50); // longer than one append takes
         while (!entries.isEmpty()) {
-            try (LockHandle lock = mutex.lock(Duration.ofSeconds(60))) {
+            try (LockHandle lock = mutex.acquire(Duration.ofSeconds(60))) {
                 Semaphore changed = new Semaphore(0);
                 lock.addListener(state -> changed.release());
                 while (!entries.isEmpty() && lock.state() != LockState.LOST) {

@@ -147,7 +147,7 @@ class NamespacesIT {
     void aLockFencesTransactionsOfAnotherNamespace() throws InterruptedException {
         BatonClient data = client.namespace(root + "/data");
         data.create("/x", new byte[] {1});
-        LockHandle lock = Mutex.on(client.namespace(root + "/locks"), "/a").lock(SECONDS_30);
+        LockHandle lock = Mutex.on(client.namespace(root + "/locks"), "/a").acquire(SECONDS_30);
         Transaction write = data.transaction().setData("/x", new byte[] {2});
         assertThat(lock.fence(write).commit().results()).hasSize(2);
         lock.releaseAsync().join();
@@ -160,7 +160,7 @@ class NamespacesIT {
     @Test
     void recipesWorkOnViews() throws Exception {
         BatonClient view = client.namespace(root + "/locks");
-        LockHandle handle = Mutex.on(view, "/m").lock(SECONDS_30);
+        LockHandle handle = Mutex.on(view, "/m").acquire(SECONDS_30);
         assertThat(calls.getChildren(root + "/locks/m").names()).hasSize(1);
         handle.release();
     }
@@ -181,7 +181,7 @@ class NamespacesIT {
                     root + "/q/public/n",
                     null,
                     CreateOptions.DEFAULT.withAcl(Acl.OPEN).withParents());
-            LockHandle handle = Mutex.on(guarded, root + "/lock").lock(SECONDS_30);
+            LockHandle handle = Mutex.on(guarded, root + "/lock").acquire(SECONDS_30);
             String node = calls.getChildren(root + "/lock").names().get(0);
             assertThat(calls.getAcl(root + "/lock").acl()).isEqualTo(withoutAdmin);
             assertThat(calls.getAcl(root + "/lock/" + node).acl()).isEqualTo(withoutAdmin);
@@ -212,7 +212,7 @@ class NamespacesIT {
         List<ConnectionStateReason> reasons = new CopyOnWriteArrayList<>();
         try (BatonClient next =
                 BatonClient.resume(ClientOptions.of(server.connectString()), DetachedSession.claim(file))) {
-            next.addListener(change -> reasons.add(change.reason()));
+            next.addConnectionStateListener(change -> reasons.add(change.reason()));
             next.sync("/");
             assertThat(next.sessionId()).isEqualTo(id);
             assertThat(calls.exists(node).orElseThrow().ephemeralOwner()).isEqualTo(id);
@@ -228,7 +228,7 @@ class NamespacesIT {
         calls.create(root + "/app", null);
         calls.setAcl(root, Acl.READ_ONLY);
         BatonClient view = client.namespace(root + "/app");
-        try (LockHandle lock = Mutex.on(view, "/locks/a").lock(SECONDS_30)) {
+        try (LockHandle lock = Mutex.on(view, "/locks/a").acquire(SECONDS_30)) {
             assertThat(lock.isHeld()).isTrue();
         }
         LeaderLatch latch =

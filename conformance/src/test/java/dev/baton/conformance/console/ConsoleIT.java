@@ -104,7 +104,7 @@ class ConsoleIT {
     @Test
     @Order(1)
     void everyPageShowsItsData() throws InterruptedException {
-        try (LockHandle lock = Mutex.on(client, LOCK).lock(Duration.ofSeconds(30))) {
+        try (LockHandle lock = Mutex.on(client, LOCK).acquire(Duration.ofSeconds(30))) {
             Object paint = browser.run("return performance.getEntriesByName('first-contentful-paint')[0].startTime");
             LOG.warn("the first view appeared after {} ms", paint);
             check("now");
@@ -258,7 +258,7 @@ class ConsoleIT {
             assertThat(admin.post("undo?path=/passed&zxid=" + first)).containsEntry("changed", true);
             assertThat(client.getData("/passed").data()).isEqualTo(text("1"));
 
-            LockHandle held = Mutex.on(client, "/locks/passed").lock(Duration.ofSeconds(30));
+            LockHandle held = Mutex.on(client, "/locks/passed").acquire(Duration.ofSeconds(30));
             other.sync("/");
             String token = "0x" + Long.toHexString(held.fencingToken());
             assertThat(admin.post("release_lock?path=/locks/passed&holders=" + token))
@@ -287,8 +287,8 @@ class ConsoleIT {
     void anOperatorTakesALockFromItsHolder() throws InterruptedException {
         String path = "/locks/stock";
         try (BatonClient other = BatonClient.connect(ensemble.member(VICTIM).connectString())) {
-            LockHandle held = Mutex.on(client, path).lock(Duration.ofSeconds(30));
-            CompletableFuture<LockHandle> next = Mutex.on(other, path).lockAsync(Duration.ofSeconds(30));
+            LockHandle held = Mutex.on(client, path).acquire(Duration.ofSeconds(30));
+            CompletableFuture<LockHandle> next = Mutex.on(other, path).acquireAsync(Duration.ofSeconds(30));
             browser.open("locks", path);
             signIn();
             browser.run(
@@ -368,7 +368,7 @@ class ConsoleIT {
         int port = Ports.free();
         ServerUnderTest server = SharedServers.of(ServerKind.APACHE);
         try (BatonClient user = BatonClient.connect(server.connectString());
-                LockHandle lock = Mutex.on(user, path).lock(Duration.ofSeconds(30));
+                LockHandle lock = Mutex.on(user, path).acquire(Duration.ofSeconds(30));
                 ApacheAdmin admin = new ApacheAdmin(
                         server, path + "/" + user.getChildren(path).names().get(0))) {
             Terminal terminal =

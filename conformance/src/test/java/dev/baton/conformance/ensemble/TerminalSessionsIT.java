@@ -170,7 +170,7 @@ class TerminalSessionsIT {
 
     private static void locks(Terminal terminal, EnsembleUnderTest ensemble) throws InterruptedException {
         try (BatonClient client = BatonClient.connect(ensemble.connectString())) {
-            LockHandle lock = Mutex.on(client, "/locks/stock").lock(Duration.ofSeconds(20));
+            LockHandle lock = Mutex.on(client, "/locks/stock").acquire(Duration.ofSeconds(20));
             String held = terminal.run("locks", "/locks");
             assertThat(held)
                     .contains(
@@ -198,7 +198,7 @@ class TerminalSessionsIT {
         Thread console = new Thread(() -> terminal.run("console", "--port", Integer.toString(port)));
         console.start();
         try (BatonClient client = BatonClient.connect(ensemble.connectString());
-                LockHandle lock = Mutex.on(client, "/locks/console").lock(Duration.ofSeconds(20))) {
+                LockHandle lock = Mutex.on(client, "/locks/console").acquire(Duration.ofSeconds(20))) {
             await("the console")
                     .atMost(Duration.ofSeconds(20))
                     .ignoreExceptions()

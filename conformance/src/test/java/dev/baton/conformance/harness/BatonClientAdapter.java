@@ -63,8 +63,8 @@ final class BatonClientAdapter implements ClientUnderTest {
                 .withSessionTimeout(Duration.ofMillis(timeoutMillis))
                 .withOperationTimeout(Duration.ofSeconds(40))
                 .withMaxFrameBytes(FRAME_BYTES_MAX));
-        client.addListener(change -> {
-            if (change.current() == ConnectionState.LOST) {
+        client.addConnectionStateListener(change -> {
+            if (change.state() == ConnectionState.LOST) {
                 lost.countDown();
             }
         });

@@ -17,7 +17,7 @@ public final class ModuleProbe {
     public static void main(String[] arguments) throws Exception {
         try (BatonClient client = BatonClient.connect(arguments[0])) {
             client.create(arguments[1], new byte[] {7});
-            LockHandle handle = Mutex.on(client, arguments[1] + "/lock").lock(Duration.ofSeconds(30));
+            LockHandle handle = Mutex.on(client, arguments[1] + "/lock").acquire(Duration.ofSeconds(30));
             handle.release();
         }
         for (Class<?> type : new Class<?>[] {Stat.class, BatonClient.class, Mutex.class}) {

@@ -38,7 +38,7 @@ final class BatonRaceParticipant implements RaceParticipant {
     static Entry mutex(String path) {
         return of(client -> {
             Mutex mutex = Mutex.on(client, path);
-            return () -> held(mutex.lock(PATIENCE), true);
+            return () -> held(mutex.acquire(PATIENCE), true);
         });
     }
 
@@ -48,7 +48,7 @@ final class BatonRaceParticipant implements RaceParticipant {
             int[] turns = new int[1];
             return () -> {
                 boolean writes = ++turns[0] % TURNS_PER_WRITE == 0;
-                return held((writes ? lock.writeLock() : lock.readLock()).lock(PATIENCE), writes);
+                return held((writes ? lock.writeLock() : lock.readLock()).acquire(PATIENCE), writes);
             };
         });
     }
@@ -85,8 +85,8 @@ final class BatonRaceParticipant implements RaceParticipant {
     static Entry selector(String path, Executor threads) {
         return of(client -> {
             HeldLeadership leadership = new HeldLeadership();
-            client.addListener(change -> {
-                if (change.current() == ConnectionState.CLOSED) {
+            client.addConnectionStateListener(change -> {
+                if (change.state() == ConnectionState.CLOSED) {
                     leadership.end();
                 }
             });

@@ -92,12 +92,12 @@ class BlockedCallbacksIT extends RecipeSuite {
         blockCallbacks(client);
         long start = System.nanoTime();
         client.getData("/");
-        try (LockHandle lock = mutex.lock(LIMIT)) {
+        try (LockHandle lock = mutex.acquire(LIMIT)) {
             assertThat(lock.isHeld()).isTrue();
         }
         assertThat(DistributedCounter.on(client, path + "/counter").updateAndGet(number -> number + 2))
                 .isEqualTo(2);
-        SimpleQueue<byte[]> queue = closing(SimpleQueue.on(client, path + "/queue", DataCodec.BYTES));
+        SimpleQueue<byte[]> queue = closing(SimpleQueue.on(client, path + "/queue", DataCodec.bytes()));
         queue.put(bytes("item"));
         assertThat(text(queue.take(LIMIT))).isEqualTo("item");
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(PROMPT);

@@ -114,7 +114,7 @@ class CallbackSoakIT extends RecipeSuite {
 
     /** Uses all recipes with one client. */
     private void join(BatonClient client, String id) {
-        client.addListener(change -> user.callback(client));
+        client.addConnectionStateListener(change -> user.callback(client));
         closing(ServiceDiscovery.on(client, path).register(ServiceInstance.of("orders", id, "host", 1)));
         closing(ProcessGroup.on(client, path + "/group").join(id, bytes("")));
         closing(ServiceDiscovery.on(client, path).view("orders")).addListener(snapshot -> user.callback(client));
@@ -124,7 +124,7 @@ class CallbackSoakIT extends RecipeSuite {
         Mutex mutex = Mutex.on(client, path + "/lock");
         DistributedCounter counter = DistributedCounter.on(client.withTimeout(CALL_TIMEOUT), path + "/counter");
         repeat("lock of " + id, CALL_TIMEOUT, () -> {
-            try (LockHandle lock = mutex.lock(CALL_TIMEOUT)) {
+            try (LockHandle lock = mutex.acquire(CALL_TIMEOUT)) {
                 lock.addListener(state -> user.callback(client));
                 var unused = lock.lost().thenRun(() -> user.callback(client));
                 hold(lock, lockSteps);

@@ -45,8 +45,8 @@ class CallbackThreadIT extends RecipeSuite {
         BatonClient client = client(kind);
         Map<String, ThrowingCallable> calls = blockingCalls(client);
         locks(client).forEach((name, lock) -> {
-            calls.put(name, () -> lock.lock(LIMIT));
-            calls.put(name + ", if it is free", lock::tryLock);
+            calls.put(name, () -> lock.acquire(LIMIT));
+            calls.put(name + ", if it is free", lock::tryAcquire);
         });
         Map<String, Throwable> thrown = new LinkedHashMap<>();
         CompletableFuture<Void> called = new CompletableFuture<>();
@@ -83,16 +83,16 @@ class CallbackThreadIT extends RecipeSuite {
         Map<String, ThrowingCallable> calls = new LinkedHashMap<>();
         calls.put(
                 "queue",
-                () -> SimpleQueue.on(client, path + "/queue", DataCodec.BYTES).put(item));
+                () -> SimpleQueue.on(client, path + "/queue", DataCodec.bytes()).put(item));
         calls.put(
                 "work",
-                () -> WorkQueue.on(client, path + "/work", DataCodec.BYTES).put(item));
+                () -> WorkQueue.on(client, path + "/work", DataCodec.bytes()).put(item));
         calls.put(
                 "counter",
                 () -> DistributedCounter.on(client, path + "/counter").addAndGet(1));
         calls.put(
                 "value",
-                () -> NodeValue.on(client, path + "/value", DataCodec.UTF_8).set("x"));
+                () -> NodeValue.on(client, path + "/value", DataCodec.utf8()).set("x"));
         calls.put("ids", () -> IdAllocator.on(client, path + "/ids", 10).next());
         calls.put(
                 "once",

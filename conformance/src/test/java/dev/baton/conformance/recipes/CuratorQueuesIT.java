@@ -30,7 +30,7 @@ class CuratorQueuesIT extends RecipeSuite {
     @OnBackEnds(simulated = false)
     void curatorsSimpleQueueUsesTheSameZnodes(BackEnd kind) throws Exception {
         var theirs = new SimpleDistributedQueue(curator(kind), path);
-        SimpleQueue<byte[]> ours = closing(SimpleQueue.on(client(kind), path, DataCodec.BYTES));
+        SimpleQueue<byte[]> ours = closing(SimpleQueue.on(client(kind), path, DataCodec.bytes()));
         theirs.offer(bytes("from curator"));
         assertThat(text(ours.take(LIMIT))).isEqualTo("from curator");
         ours.put(bytes("1"));
@@ -47,7 +47,7 @@ class CuratorQueuesIT extends RecipeSuite {
         String locks = path + "/locks";
         String items = path + "/items";
         WorkQueue<byte[]> ours = closing(
-                WorkQueue.on(client(kind), items, DataCodec.BYTES, WorkQueueOptions.DEFAULT.withClaimPath(locks)));
+                WorkQueue.on(client(kind), items, DataCodec.bytes(), WorkQueueOptions.DEFAULT.withClaimPath(locks)));
         try (DistributedQueue<String> producer = QueueBuilder.builder(
                         curator, (QueueConsumer<String>) null, TEXT, items)
                 .lockPath(locks)
@@ -74,7 +74,7 @@ class CuratorQueuesIT extends RecipeSuite {
         }
         awaitChildren(kind, items, 0);
         WorkQueue<byte[]> priorities =
-                closing(WorkQueue.on(client(kind), path + "/p", DataCodec.BYTES, ItemRanks.BY_PRIORITY));
+                closing(WorkQueue.on(client(kind), path + "/p", DataCodec.bytes(), ItemRanks.BY_PRIORITY));
         try (var theirs = QueueBuilder.builder(curator, (QueueConsumer<String>) null, TEXT, path + "/p")
                 .buildPriorityQueue(1)) {
             theirs.start();
@@ -87,7 +87,7 @@ class CuratorQueuesIT extends RecipeSuite {
             assertThat(text(priorities.take(LIMIT).value())).isEqualTo(expected);
         }
         WorkQueue<byte[]> delays =
-                closing(WorkQueue.on(client(kind), path + "/d", DataCodec.BYTES, ItemRanks.BY_DUE_TIME));
+                closing(WorkQueue.on(client(kind), path + "/d", DataCodec.bytes(), ItemRanks.BY_DUE_TIME));
         try (var theirs = QueueBuilder.builder(curator, (QueueConsumer<String>) null, TEXT, path + "/d")
                 .buildDelayQueue()) {
             theirs.start();

@@ -69,7 +69,7 @@ class DiscoveryConformanceIT extends RecipeSuite {
         ServiceView view = closing(ServiceDiscovery.on(client(kind), path).view("orders"));
         assertThat(view.awaitReady(LIMIT)).isTrue();
         assertThat(view.snapshot().instances()).isEmpty();
-        LoadBalancer balancer = LoadBalancer.of(view, LoadBalancingPolicy.roundRobin(), OutlierOptions.DEFAULT);
+        LoadBalancer balancer = view.loadBalancer(LoadBalancingPolicy.roundRobin(), OutlierOptions.DEFAULT);
         assertThatThrownBy(() -> balancer.call(ServiceInstance::id))
                 .isInstanceOf(NoInstanceException.class)
                 .hasMessageContaining("service 'orders'")

@@ -32,12 +32,12 @@ class FieldReportsIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void anAttemptThatDoesNotWaitLeavesNothingWhenTheConnectionBreaks(BackEnd kind) throws Exception {
-        LockHandle held = Mutex.on(client(kind), path).lock(LIMIT);
+        LockHandle held = Mutex.on(client(kind), path).acquire(LIMIT);
         FaultProxy link = link(kind);
         Mutex mutex = Mutex.on(client(link, LONG_SESSION), path);
         for (int round = 0; round < 30; round++) {
             link.cutAfterBytes(Direction.TO_CLIENT, round * 13L);
-            assertThat(mutex.tryLock()).isEmpty();
+            assertThat(mutex.tryAcquire()).isEmpty();
         }
         link.heal();
         awaitChildren(kind, path, 1);
@@ -55,8 +55,8 @@ class FieldReportsIT extends RecipeSuite {
         for (int round = 0; round < 20; round++) {
             var first = one.tryAcquireAsync(2);
             var second = other.tryAcquireAsync();
-            var reader = reading.readLock().tryLockAsync();
-            var writer = writing.writeLock().tryLockAsync();
+            var reader = reading.readLock().tryAcquireAsync();
+            var writer = writing.writeLock().tryAcquireAsync();
             get(first).ifPresent(LockHandle::release);
             get(second).ifPresent(LockHandle::release);
             get(reader).ifPresent(LockHandle::release);
@@ -84,8 +84,8 @@ class FieldReportsIT extends RecipeSuite {
                 MultiLock.of(List.of(mutex)),
                 CohortLock.of(mutex, 2));
         for (FencedLock lock : locks) {
-            assertThatThrownBy(() -> lock.lock(LIMIT)).as("%s", lock).isInstanceOf(ClientClosedException.class);
-            assertThatThrownBy(lock::tryLock).as("%s", lock).isInstanceOf(ClientClosedException.class);
+            assertThatThrownBy(() -> lock.acquire(LIMIT)).as("%s", lock).isInstanceOf(ClientClosedException.class);
+            assertThatThrownBy(lock::tryAcquire).as("%s", lock).isInstanceOf(ClientClosedException.class);
         }
         assertThatThrownBy(() -> semaphore.acquire(LIMIT)).isInstanceOf(ClientClosedException.class);
         assertThatThrownBy(() -> semaphore.tryAcquire()).isInstanceOf(ClientClosedException.class);
@@ -100,15 +100,15 @@ class FieldReportsIT extends RecipeSuite {
     void whoeverLosesItsSessionWhileItWaitsIsAdmittedWithTheNextOne(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient waiter = client(link, SHORT_SESSION);
-        LockHandle lock = Mutex.on(client(kind), path + "/m").lock(LIMIT);
+        LockHandle lock = Mutex.on(client(kind), path + "/m").acquire(LIMIT);
         LockHandle writer = DistributedReadWriteLock.on(client(kind), path + "/rw")
                 .writeLock()
-                .lock(LIMIT);
+                .acquire(LIMIT);
         LockHandle permit =
                 DistributedSemaphore.on(client(kind), path + "/s", 1).acquire(LIMIT);
-        CompletableFuture<LockHandle> mutex = Mutex.on(waiter, path + "/m").lockAsync(LIMIT);
+        CompletableFuture<LockHandle> mutex = Mutex.on(waiter, path + "/m").acquireAsync(LIMIT);
         CompletableFuture<LockHandle> reader =
-                DistributedReadWriteLock.on(waiter, path + "/rw").readLock().lockAsync(LIMIT);
+                DistributedReadWriteLock.on(waiter, path + "/rw").readLock().acquireAsync(LIMIT);
         CompletableFuture<LockHandle> permits =
                 DistributedSemaphore.on(waiter, path + "/s", 1).acquireAsync(LIMIT);
         awaitChildren(kind, path + "/m", 2);

@@ -35,8 +35,8 @@ class ForeignParticipantsIT extends RecipeSuite {
         BatonClient foreign = client(kind);
         Mutex mutex = Mutex.on(client(kind), path);
         String first = contend(foreign, path, "__lock__");
-        assertThat(mutex.tryLock()).isEmpty();
-        CompletableFuture<LockHandle> ours = mutex.lockAsync(LIMIT);
+        assertThat(mutex.tryAcquire()).isEmpty();
+        CompletableFuture<LockHandle> ours = mutex.acquireAsync(LIMIT);
         awaitChildren(kind, path, 2);
         String last = contend(foreign, path, "__lock__");
         assertThat(get(mutex.participantsAsync()))
@@ -51,7 +51,7 @@ class ForeignParticipantsIT extends RecipeSuite {
         assertThat(last).endsWith(inOrder.get(1));
         assertThat(number(inOrder.get(0))).isLessThan(number(inOrder.get(1)));
         get(held.releaseAsync());
-        assertThat(mutex.tryLock()).isEmpty();
+        assertThat(mutex.tryAcquire()).isEmpty();
         get(foreign.deleteAsync(last));
     }
 
@@ -65,18 +65,18 @@ class ForeignParticipantsIT extends RecipeSuite {
         BatonClient foreign = client(kind);
         DistributedReadWriteLock lock = DistributedReadWriteLock.on(client(kind), path);
         String reader = contend(foreign, path, "__rlock__");
-        LockHandle beside = lock.readLock().lock(LIMIT);
-        assertThat(lock.writeLock().tryLock()).isEmpty();
+        LockHandle beside = lock.readLock().acquire(LIMIT);
+        assertThat(lock.writeLock().tryAcquire()).isEmpty();
         String writer = contend(foreign, path, "__lock__");
-        assertThat(lock.readLock().tryLock()).isEmpty();
-        CompletableFuture<LockHandle> behind = lock.readLock().lockAsync(LIMIT);
+        assertThat(lock.readLock().tryAcquire()).isEmpty();
+        CompletableFuture<LockHandle> behind = lock.readLock().acquireAsync(LIMIT);
         awaitChildren(kind, path, 4);
         assertThat(behind).isNotDone();
         get(foreign.deleteAsync(writer));
         get(behind).release();
         beside.release();
         get(foreign.deleteAsync(reader));
-        lock.writeLock().lock(LIMIT).release();
+        lock.writeLock().acquire(LIMIT).release();
     }
 
     /** Such a znode is no participant, and its owner never deletes it. */
@@ -88,7 +88,7 @@ class ForeignParticipantsIT extends RecipeSuite {
                 CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL).withParents();
         get(client.createAsync(path + "/backup-", bytes("x"), backup));
         Mutex mutex = Mutex.on(client, path);
-        try (LockHandle lock = mutex.lock(LIMIT)) {
+        try (LockHandle lock = mutex.acquire(LIMIT)) {
             assertThat(mutex.participants())
                     .extracting(LockParticipant::fencingToken)
                     .containsExactly(lock.fencingToken());

@@ -41,7 +41,7 @@ class KazooIT extends RecipeSuite {
     }
 
     private void takeTurns(BackEnd kind, Mutex mutex, Kazoo kazoo) throws Exception {
-        LockHandle ours = mutex.lock(LIMIT);
+        LockHandle ours = mutex.acquire(LIMIT);
         assertThat(kazoo.ask("try")).isEqualTo("taken");
         kazoo.say("acquire");
         awaitChildren(kind, path, 2);
@@ -50,8 +50,8 @@ class KazooIT extends RecipeSuite {
         long theirs = tokenOf(kazoo.answer());
         assertThat(theirs).isGreaterThan(ours.fencingToken());
 
-        assertThat(mutex.tryLock()).isEmpty();
-        CompletableFuture<LockHandle> next = mutex.lockAsync(LIMIT);
+        assertThat(mutex.tryAcquire()).isEmpty();
+        CompletableFuture<LockHandle> next = mutex.acquireAsync(LIMIT);
         awaitChildren(kind, path, 2);
         assertThat(kazoo.ask("contenders")).isEqualTo("2 contenders");
         assertThat(get(mutex.participantsAsync())).hasSize(2);
@@ -75,7 +75,7 @@ class KazooIT extends RecipeSuite {
         Mutex mutex = Mutex.on(client, path, SHARED);
         kazoo.say("turns " + TURNS + " " + witness);
         for (int i = 0; i < TURNS; i++) {
-            try (LockHandle held = mutex.lock(LIMIT)) {
+            try (LockHandle held = mutex.acquire(LIMIT)) {
                 Files.createFile(witness);
                 get(client.existsAsync(held.path()));
                 Files.delete(witness);

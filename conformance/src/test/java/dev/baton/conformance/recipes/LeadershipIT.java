@@ -151,7 +151,7 @@ class LeadershipIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void anyClientCanAskTheLeaderToResign(BackEnd kind) throws Exception {
-        LeaderView view = closing(LeaderView.open(client(kind), path));
+        LeaderView view = closing(LeaderView.on(client(kind), path).start());
         assertThat(get(view.requestRevocationAsync())).isEmpty();
         LeaderLatch first = latch(client(kind), LeaderOptions.of("one")).start();
         Leadership leadership = get(first.elected());
@@ -361,7 +361,7 @@ class LeadershipIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(ensembles = true)
     void aViewSeesTheLeadersInOrder(BackEnd kind) throws Exception {
-        LeaderView view = closing(LeaderView.open(client(kind), path));
+        LeaderView view = closing(LeaderView.on(client(kind), path).start());
         List<String> seen = Collections.synchronizedList(new ArrayList<>());
         view.addListener(leader -> seen.add(leader.map(Participant::id).orElse("-")));
         LeaderLatch first = latch(client(kind), LeaderOptions.of("one")).start();
@@ -382,7 +382,7 @@ class LeadershipIT extends RecipeSuite {
     @OnBackEnds
     void aNewListenerReceivesTheCurrentLeadershipFirst(BackEnd kind) throws Exception {
         List<Optional<String>> seen = Collections.synchronizedList(new ArrayList<>());
-        LeaderView view = closing(LeaderView.open(client(kind), path));
+        LeaderView view = closing(LeaderView.on(client(kind), path).start());
         view.addListener(leader -> seen.add(leader.map(Participant::id)));
         await().atMost(LIMIT).until(() -> seen.equals(List.of(Optional.empty())));
         LeaderLatch latch = latch(client(kind), LeaderOptions.of("one")).start();
@@ -405,7 +405,7 @@ class LeadershipIT extends RecipeSuite {
     void aClosedViewLeavesNoWatch(BackEnd kind) throws Exception {
         latch(client(kind), LeaderOptions.of("one")).start();
         BatonClient client = client(kind);
-        LeaderView view = LeaderView.open(client, path);
+        LeaderView view = LeaderView.on(client, path).start();
         await().atMost(LIMIT).until(() -> view.leader().isPresent());
         assertThat(get(client.checkWatchesAsync(path, WatcherType.ANY))).isTrue();
         view.close();
@@ -416,7 +416,7 @@ class LeadershipIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void aViewSeesThePublishedValues(BackEnd kind) throws Exception {
-        LeaderView view = closing(LeaderView.open(client(kind), path));
+        LeaderView view = closing(LeaderView.on(client(kind), path).start());
         List<String> seen = Collections.synchronizedList(new ArrayList<>());
         view.addListener(leader ->
                 leader.ifPresent(one -> seen.add(one.id() + " " + one.value().orElse("-"))));
@@ -463,7 +463,7 @@ class LeadershipIT extends RecipeSuite {
             get(call);
         }
         link.heal();
-        LeaderView view = closing(LeaderView.open(client(kind), path));
+        LeaderView view = closing(LeaderView.on(client(kind), path).start());
         await().atMost(LIMIT)
                 .until(() -> view.leader().flatMap(Participant::value).equals(Optional.of("60")));
     }

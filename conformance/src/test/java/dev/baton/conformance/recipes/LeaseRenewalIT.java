@@ -32,7 +32,7 @@ class LeaseRenewalIT extends RecipeSuite {
                 .withRequestListener((operation, at, nanos, error) -> requests.incrementAndGet())));
         List<CompletableFuture<LockHandle>> locks = new ArrayList<>();
         for (int i = 0; i < LOCKS; i++) {
-            locks.add(Mutex.on(client, path + "/lock-" + i).lockAsync(LIMIT));
+            locks.add(Mutex.on(client, path + "/lock-" + i).acquireAsync(LIMIT));
         }
         for (CompletableFuture<LockHandle> lock : locks) {
             get(lock);

@@ -61,7 +61,7 @@ class ListenerErrorsIT extends RecipeSuite {
         GroupView group = closing(ProcessGroup.on(client, path + "/group").view());
         ServiceView services = closing(ServiceDiscovery.on(client, path).view("service"));
         ConfigView config = closing(ConfigStore.on(client, path + "/config").view());
-        TreeCache cache = closing(TreeCache.open(client, path + "/value"));
+        TreeCache cache = closing(TreeCache.on(client, path + "/value").start());
         get(cache.ready());
         for (boolean throwing : new boolean[] {true, false}) {
             group.addListener(members -> {
@@ -76,7 +76,7 @@ class ListenerErrorsIT extends RecipeSuite {
                 failIf(throwing);
                 told.add("config " + version.values().get("key"));
             });
-            closing(NodeValue.on(client, path + "/value", DataCodec.UTF_8).addListener(value -> {
+            closing(NodeValue.on(client, path + "/value", DataCodec.utf8()).addListener(value -> {
                 failIf(throwing);
                 told.add("value " + value.orElse(""));
             }));
@@ -89,7 +89,7 @@ class ListenerErrorsIT extends RecipeSuite {
             closing(ProcessGroup.on(client, path + "/group").join(name, bytes("")));
             closing(ServiceDiscovery.on(client, path).register(ServiceInstance.of("service", name, "host", 1)));
             ConfigStore.on(client, path + "/config").publish(publication(name));
-            get(NodeValue.on(client, path + "/value", DataCodec.UTF_8).setAsync(name));
+            get(NodeValue.on(client, path + "/value", DataCodec.utf8()).setAsync(name));
             await(name)
                     .atMost(LIMIT)
                     .untilAsserted(() -> assertThat(told)
@@ -133,7 +133,7 @@ class ListenerErrorsIT extends RecipeSuite {
         });
         assertThatThrownBy(() -> get(refusing.publishAsync(publication("x"))))
                 .hasCauseInstanceOf(ConfigRefusedException.class);
-        NodeValue<String> value = NodeValue.on(client, path + "/value", DataCodec.UTF_8);
+        NodeValue<String> value = NodeValue.on(client, path + "/value", DataCodec.utf8());
         assertThatThrownBy(() -> get(value.updateAndGetAsync(before -> {
                     throw error();
                 })))
@@ -174,13 +174,13 @@ class ListenerErrorsIT extends RecipeSuite {
                 })));
         Mutex mutex = Mutex.on(client, path + "/lock");
         Membership member = closing(ProcessGroup.on(client, path + "/group").join("one", bytes("")));
-        assertThatThrownBy(() -> get(mutex.lockAsync(LIMIT)))
+        assertThatThrownBy(() -> get(mutex.acquireAsync(LIMIT)))
                 .hasRootCauseInstanceOf(NoClassDefFoundError.class)
                 .hasCauseInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> get(member.joined())).hasRootCauseInstanceOf(NoClassDefFoundError.class);
 
         throwing.set(false);
-        assertHeld(get(mutex.lockAsync(LIMIT)));
+        assertHeld(get(mutex.acquireAsync(LIMIT)));
         awaitChildren(kind, path + "/group", 1);
     }
 }

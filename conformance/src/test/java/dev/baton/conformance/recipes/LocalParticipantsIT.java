@@ -24,7 +24,7 @@ class LocalParticipantsIT extends RecipeSuite {
 
     /** Starts another acquisition, and returns when its node exists. */
     private CompletableFuture<LockHandle> queueUp(BackEnd kind, BatonClient client, int inLine) {
-        CompletableFuture<LockHandle> waiting = Mutex.on(client, path).lockAsync(LIMIT);
+        CompletableFuture<LockHandle> waiting = Mutex.on(client, path).acquireAsync(LIMIT);
         awaitChildren(kind, path, inLine);
         return waiting;
     }
@@ -89,7 +89,7 @@ class LocalParticipantsIT extends RecipeSuite {
     void theQueueKeepsItsOrderInTheNextSession(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, BRIEF_SESSION);
-        LockHandle stranger = Mutex.on(client(kind), path).lock(LIMIT);
+        LockHandle stranger = Mutex.on(client(kind), path).acquire(LIMIT);
         List<CompletableFuture<LockHandle>> line = new ArrayList<>();
         for (int i = 2; i <= CONTENDERS; i++) {
             line.add(queueUp(kind, client, i));
@@ -108,7 +108,7 @@ class LocalParticipantsIT extends RecipeSuite {
     @OnBackEnds
     void aLocalParticipantFollowsAHolderWhoseNodeWasDeleted(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
-        LockHandle held = Mutex.on(client, path).lock(LIMIT);
+        LockHandle held = Mutex.on(client, path).acquire(LIMIT);
         CompletableFuture<LockHandle> second = queueUp(kind, client, 2);
         CompletableFuture<LockHandle> third = queueUp(kind, client, 3);
 

@@ -50,14 +50,14 @@ class LockFeaturesIT extends RecipeSuite {
     @OnBackEnds(slow = true)
     void anOwnerWhoseLockWasLostAcquiresANewOne(BackEnd kind) throws Exception {
         Mutex locks = Mutex.on(client(kind), path);
-        LockHandle first = locks.lock(LIMIT);
+        LockHandle first = locks.acquire(LIMIT);
         get(observer(kind).deleteAsync(first.path()));
         assertThat(get(first.lost())).isEqualTo(LostReason.NODE_DELETED);
-        LockHandle second = locks.lock(LIMIT);
+        LockHandle second = locks.acquire(LIMIT);
         assertThat(second.fencingToken()).isGreaterThan(first.fencingToken());
         first.release();
         assertHeld(second);
-        CompletableFuture<LockHandle> cancelled = locks.lockAsync(LIMIT);
+        CompletableFuture<LockHandle> cancelled = locks.acquireAsync(LIMIT);
         awaitChildren(kind, path, 2);
         cancelled.cancel(false);
         awaitChildren(kind, path, 1);
@@ -141,7 +141,7 @@ class LockFeaturesIT extends RecipeSuite {
         assertThat(backward.path()).isEqualTo(forward.path());
         List<CompletableFuture<Boolean>> turns = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            turns.add((i % 2 == 0 ? forward : backward).lockAsync(LIMIT).thenApply(all -> {
+            turns.add((i % 2 == 0 ? forward : backward).acquireAsync(LIMIT).thenApply(all -> {
                 boolean held = all.isHeld() || all.state() == LockState.SUSPENDED;
                 all.release();
                 return held;
@@ -150,16 +150,16 @@ class LockFeaturesIT extends RecipeSuite {
         for (CompletableFuture<Boolean> turn : turns) {
             assertThat(get(turn)).isTrue();
         }
-        LockHandle b = Mutex.on(one, path + "/b").lock(LIMIT);
-        assertThat(backward.tryLock()).isEmpty();
-        assertThatThrownBy(() -> backward.lock(SOON)).isInstanceOf(LockTimeoutException.class);
+        LockHandle b = Mutex.on(one, path + "/b").acquire(LIMIT);
+        assertThat(backward.tryAcquire()).isEmpty();
+        assertThatThrownBy(() -> backward.acquire(SOON)).isInstanceOf(LockTimeoutException.class);
         awaitChildren(kind, path + "/a", 0);
-        CompletableFuture<LockHandle> waiting = backward.lockAsync(LIMIT);
+        CompletableFuture<LockHandle> waiting = backward.acquireAsync(LIMIT);
         awaitChildren(kind, path + "/a", 1);
         waiting.cancel(false);
         awaitChildren(kind, path + "/a", 0);
         b.release();
-        LockHandle all = forward.lock(LIMIT);
+        LockHandle all = forward.acquire(LIMIT);
         get(observer(kind).deleteAsync(all.path()));
         assertThat(get(all.lost())).isEqualTo(LostReason.NODE_DELETED);
         assertThat(all.state()).isEqualTo(LockState.LOST);
@@ -174,12 +174,12 @@ class LockFeaturesIT extends RecipeSuite {
         int maxHandOvers = 5;
         CohortLock cohort = CohortLock.of(Mutex.on(client(kind), path), maxHandOvers);
         List<Long> tokens = new ArrayList<>();
-        LockHandle first = cohort.lock(LIMIT);
-        CompletableFuture<LockHandle> other = Mutex.on(client(kind), path).lockAsync(LIMIT);
+        LockHandle first = cohort.acquire(LIMIT);
+        CompletableFuture<LockHandle> other = Mutex.on(client(kind), path).acquireAsync(LIMIT);
         awaitChildren(kind, path, 2);
         List<CompletableFuture<LockHandle>> turns = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
-            turns.add(cohort.lockAsync(LIMIT));
+            turns.add(cohort.acquireAsync(LIMIT));
         }
         assertThat(childCount(kind, path)).as("one node for the process").isEqualTo(2);
         assertThat(turns).as("another member holds it").noneMatch(CompletableFuture::isDone);
@@ -207,31 +207,31 @@ class LockFeaturesIT extends RecipeSuite {
                 .allSatisfy((token, count) -> assertThat(count).isLessThanOrEqualTo(maxHandOvers + 1))
                 .containsValue(maxHandOvers + 1L);
         awaitChildren(kind, path, 0);
-        LockHandle held = Mutex.on(client(kind), path).lock(LIMIT);
-        assertThatThrownBy(() -> cohort.lock(SOON)).isInstanceOf(LockTimeoutException.class);
+        LockHandle held = Mutex.on(client(kind), path).acquire(LIMIT);
+        assertThatThrownBy(() -> cohort.acquire(SOON)).isInstanceOf(LockTimeoutException.class);
         awaitChildren(kind, path, 1);
-        assertThat(cohort.tryLock()).isEmpty();
+        assertThat(cohort.tryAcquire()).isEmpty();
         held.release();
-        LockHandle lost = cohort.lock(LIMIT);
+        LockHandle lost = cohort.acquire(LIMIT);
         get(observer(kind).deleteAsync(lost.path()));
         assertThat(get(lost.lost())).isEqualTo(LostReason.NODE_DELETED);
-        assertHeld(cohort.lock(LIMIT));
+        assertHeld(cohort.acquire(LIMIT));
     }
 
     @ParameterizedTest
     @OnBackEnds
     void aLockIsGivenUpWhenItWasHeldTooLong(BackEnd kind) throws Exception {
         Mutex mutex = Mutex.on(client(kind), path, LockOptions.DEFAULT.withMaxHold(SOON));
-        LockHandle held = mutex.lock(LIMIT);
+        LockHandle held = mutex.acquire(LIMIT);
         CompletableFuture<Boolean> heldAtHandOver = new CompletableFuture<>();
         Mutex.on(client(kind), path)
-                .lockAsync(LIMIT)
+                .acquireAsync(LIMIT)
                 .thenAccept(next ->
                         heldAtHandOver.complete(held.isHeld() || !held.lost().isDone()));
         assertThat(get(heldAtHandOver)).isFalse();
         assertThat(get(held.lost())).isEqualTo(LostReason.HELD_TOO_LONG);
         LockHandle brief = Mutex.on(client(kind), path + "2", LockOptions.DEFAULT.withMaxHold(SOON))
-                .lock(LIMIT);
+                .acquire(LIMIT);
         get(brief.releaseAsync());
         assertThat(brief.state()).isEqualTo(LockState.RELEASED);
         assertThat(brief.lost()).isNotDone();
@@ -245,10 +245,10 @@ class LockFeaturesIT extends RecipeSuite {
         Duration often = Duration.ofMillis(20);
         Mutex mutex = Mutex.on(
                 client(kind), path, LockOptions.DEFAULT.withHealthCheck(HealthCheck.polling(healthy::get, often)));
-        LockHandle held = mutex.lock(LIMIT);
+        LockHandle held = mutex.acquire(LIMIT);
         CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
         CompletableFuture<Boolean> cancelledAtHandOver = new CompletableFuture<>();
-        Mutex.on(client(kind), path).lockAsync(LIMIT).thenAccept(next -> {
+        Mutex.on(client(kind), path).acquireAsync(LIMIT).thenAccept(next -> {
             cancelledAtHandOver.complete(cancelled.isDone());
             next.release();
         });
@@ -271,14 +271,14 @@ class LockFeaturesIT extends RecipeSuite {
                         path,
                         LockOptions.DEFAULT.withHealthCheck(
                                 HealthCheck.polling(never::join, often).withTimeout(SOON)))
-                .lock(LIMIT);
+                .acquire(LIMIT);
         assertThat(get(hanging.lost())).isEqualTo(LostReason.UNHEALTHY);
     }
 
     @ParameterizedTest
     @OnBackEnds
     void aHolderLosesTheLockAfterTheRevocationGrace(BackEnd kind) throws Exception {
-        LockHandle patient = Mutex.on(client(kind), path).lock(LIMIT);
+        LockHandle patient = Mutex.on(client(kind), path).acquire(LIMIT);
         assertThat(get(Mutex.on(client(kind), path).requestRevocationAsync())
                         .orElseThrow()
                         .fencingToken())
@@ -287,7 +287,7 @@ class LockFeaturesIT extends RecipeSuite {
         assertHeld(patient);
         patient.release();
         Mutex impatient = Mutex.on(client(kind), path, LockOptions.DEFAULT.withRevocationGrace(SOON));
-        LockHandle held = impatient.lock(LIMIT);
+        LockHandle held = impatient.acquire(LIMIT);
         assertThat(held.revocationRequested()).isNotDone();
         get(impatient.requestRevocationAsync());
         assertThat(get(held.lost())).isEqualTo(LostReason.REVOKED);
@@ -316,7 +316,7 @@ class LockFeaturesIT extends RecipeSuite {
     /** Takes and releases the lock, and holds it for a few requests each time. */
     private CompletableFuture<Void> takeTurns(BatonClient client, AtomicBoolean finished) {
         return Mutex.on(client, path)
-                .lockAsync(LIMIT)
+                .acquireAsync(LIMIT)
                 .thenCompose(held -> client.syncAsync(path)
                         .thenCompose(first -> client.syncAsync(path))
                         .thenCompose(second -> client.syncAsync(path))
@@ -329,7 +329,7 @@ class LockFeaturesIT extends RecipeSuite {
     @OnBackEnds(simulated = false)
     void revocationIsSharedWithCurator(BackEnd kind) throws Exception {
         CuratorFramework curator = curator(kind);
-        LockHandle held = Mutex.on(client(kind), path).lock(LIMIT);
+        LockHandle held = Mutex.on(client(kind), path).acquire(LIMIT);
         Revoker.attemptRevoke(curator, held.path());
         get(held.revocationRequested());
         held.release();
@@ -346,7 +346,7 @@ class LockFeaturesIT extends RecipeSuite {
     @OnBackEnds(ensembles = true)
     void aFencedTransactionFailsAfterTheRelease(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
-        LockHandle held = Mutex.on(client, path + "/lock").lock(LIMIT);
+        LockHandle held = Mutex.on(client, path + "/lock").acquire(LIMIT);
         String data = path + "/data";
         get(client.createAsync(data, new byte[] {1}));
         Transaction write = client.transaction().setData(data, new byte[] {2});
@@ -369,7 +369,7 @@ class LockFeaturesIT extends RecipeSuite {
         long token = lock.withLock(LIMIT, context -> {
             assertThat(context.isHeld()).isTrue();
             assertThat(context.remainingLease()).isPositive();
-            assertThat(lock.tryLock()).isEmpty();
+            assertThat(lock.tryAcquire()).isEmpty();
             return context.fencingToken();
         });
         assertThat(token).isPositive();
@@ -411,7 +411,7 @@ class LockFeaturesIT extends RecipeSuite {
         worker.start();
         LockContext context = get(inside);
         CompletableFuture<Boolean> stoppedAtHandOver = new CompletableFuture<>();
-        Mutex.on(client(kind), path).lockAsync(LIMIT).thenRun(() -> stoppedAtHandOver.complete(stopped.isDone()));
+        Mutex.on(client(kind), path).acquireAsync(LIMIT).thenRun(() -> stoppedAtHandOver.complete(stopped.isDone()));
         awaitChildren(kind, path, 2);
         link.blackHole();
         assertThat(get(stopped)).isTrue();

@@ -31,9 +31,9 @@ class LockInspectorIT extends RecipeSuite {
     void forceUnlockTakesTheLockFromTheGivenHolder(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
         LockOptions traced = LockOptions.DEFAULT.withTrace("request-4711");
-        LockHandle stuck = Mutex.on(client, path + "/a", traced).lock(LIMIT);
+        LockHandle stuck = Mutex.on(client, path + "/a", traced).acquire(LIMIT);
         get(Mutex.on(client(kind), path + "/a").requestRevocationAsync());
-        CompletableFuture<LockHandle> next = Mutex.on(client(kind), path + "/a").lockAsync(LIMIT);
+        CompletableFuture<LockHandle> next = Mutex.on(client(kind), path + "/a").acquireAsync(LIMIT);
         awaitChildren(kind, path + "/a", 2);
         LockInspector inspector = LockInspector.on(observer(kind), path);
         LockParticipant holder = inspector.locks().get(0).holders().get(0);
@@ -62,12 +62,12 @@ class LockInspectorIT extends RecipeSuite {
         CuratorFramework curator = curator(kind);
         InterProcessMutex theirs = new InterProcessMutex(curator, path + "/theirs");
         theirs.acquire();
-        LockHandle mine = Mutex.on(client, path + "/lock-0000000017").lock(LIMIT);
+        LockHandle mine = Mutex.on(client, path + "/lock-0000000017").acquire(LIMIT);
         DistributedReadWriteLock shared = DistributedReadWriteLock.on(client, path + "/shared");
         List<LockHandle> readers =
-                List.of(shared.readLock().lock(LIMIT), shared.readLock().lock(LIMIT));
-        CompletableFuture<LockHandle> writer = shared.writeLock().lockAsync(LIMIT);
-        CompletableFuture<LockHandle> behind = shared.readLock().lockAsync(LIMIT);
+                List.of(shared.readLock().acquire(LIMIT), shared.readLock().acquire(LIMIT));
+        CompletableFuture<LockHandle> writer = shared.writeLock().acquireAsync(LIMIT);
+        CompletableFuture<LockHandle> behind = shared.readLock().acquireAsync(LIMIT);
         awaitChildren(kind, shared.path(), 4);
         DistributedSemaphore.on(client, path + "/permits", 1).acquire(LIMIT);
         get(client.createAsync(path + "/no-lock", bytes("data")));
@@ -110,7 +110,7 @@ class LockInspectorIT extends RecipeSuite {
     void aThousandParticipantsAreRead(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
         for (int i = 0; i < 1_000; i++) {
-            var unused = Mutex.on(client, path + "/" + i % 7 + "/lock").lockAsync(LIMIT);
+            var unused = Mutex.on(client, path + "/" + i % 7 + "/lock").acquireAsync(LIMIT);
         }
         for (int i = 0; i < 7; i++) {
             awaitChildren(kind, path + "/" + i + "/lock", i < 6 ? 143 : 142);

@@ -71,13 +71,13 @@ class LockListenerIT extends RecipeSuite {
     void eachAcquisitionIsReportedUntilItsEnd(BackEnd kind) throws Exception {
         Mutex mutex = Mutex.on(client(kind), path, observed);
         for (int turn = 0; turn < 20; turn++) {
-            LockHandle held = mutex.lock(LIMIT);
+            LockHandle held = mutex.acquire(LIMIT);
             held.release();
             held.release();
             awaitTold("acquired", "released");
             forget();
         }
-        LockHandle held = mutex.tryLock().orElseThrow();
+        LockHandle held = mutex.tryAcquire().orElseThrow();
         awaitTold("acquired");
         forget();
         get(observer(kind).deleteAsync(held.path()));
@@ -90,16 +90,16 @@ class LockListenerIT extends RecipeSuite {
     @OnBackEnds
     void aFailedAcquisitionIsReportedWithItsReason(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
-        LockHandle other = Mutex.on(client(kind), path).lock(LIMIT);
+        LockHandle other = Mutex.on(client(kind), path).acquire(LIMIT);
         Mutex mutex = Mutex.on(client, path, observed);
-        assertThat(mutex.tryLock()).isEmpty();
+        assertThat(mutex.tryAcquire()).isEmpty();
         awaitTold("gave up BUSY");
-        assertThatThrownBy(() -> mutex.lock(SOON)).isInstanceOf(LockTimeoutException.class);
+        assertThatThrownBy(() -> mutex.acquire(SOON)).isInstanceOf(LockTimeoutException.class);
         awaitTold("gave up BUSY", "gave up TIMEOUT");
         assertThat(times.get(1)).isGreaterThanOrEqualTo(SOON);
         forget();
-        mutex.lockAsync(LIMIT).cancel(false);
-        CompletableFuture<LockHandle> waiting = mutex.lockAsync(LIMIT);
+        mutex.acquireAsync(LIMIT).cancel(false);
+        CompletableFuture<LockHandle> waiting = mutex.acquireAsync(LIMIT);
         get(client.closeAsync());
         assertThat(waiting).isCompletedExceptionally();
         awaitTold("gave up CANCELLED", "gave up FAILED");
@@ -111,8 +111,8 @@ class LockListenerIT extends RecipeSuite {
     void otherLocksReportToo(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
         DistributedReadWriteLock lock = DistributedReadWriteLock.on(client, path, observed);
-        LockHandle writer = lock.writeLock().lock(LIMIT);
-        assertThat(lock.readLock().tryLock()).isEmpty();
+        LockHandle writer = lock.writeLock().acquire(LIMIT);
+        assertThat(lock.readLock().tryAcquire()).isEmpty();
         LockHandle reader = get(lock.downgradeAsync(writer));
         // the writer's release and the reader's acquisition can be reported in either order
         await("both")
@@ -141,7 +141,7 @@ class LockListenerIT extends RecipeSuite {
             }
         };
         LockHandle held =
-                Mutex.on(client(kind), path, observed.withListener(failing)).lock(LIMIT);
+                Mutex.on(client(kind), path, observed.withListener(failing)).acquire(LIMIT);
         assertHeld(held);
         get(held.releaseAsync());
         get(released);

@@ -41,8 +41,8 @@ class LockResumptionIT extends RecipeSuite {
     @OnBackEnds(ensembles = true)
     void theLockKeepsItsTokenWhileOthersWait(BackEnd on) throws Exception {
         BatonClient first = client(on);
-        LockHandle former = Mutex.on(first, path).lock(LIMIT);
-        CompletableFuture<LockHandle> waiting = Mutex.on(client(on), path).lockAsync(LIMIT);
+        LockHandle former = Mutex.on(first, path).acquire(LIMIT);
+        CompletableFuture<LockHandle> waiting = Mutex.on(client(on), path).acquireAsync(LIMIT);
         awaitChildren(on, path, 2);
 
         Path file = export(first);
@@ -69,7 +69,7 @@ class LockResumptionIT extends RecipeSuite {
     @OnBackEnds(ensembles = true)
     void aLockOfAnotherSessionCannotBeResumed(BackEnd on) throws Exception {
         BatonClient holder = client(on);
-        LockHandle held = Mutex.on(holder, path).lock(LIMIT);
+        LockHandle held = Mutex.on(holder, path).acquire(LIMIT);
         Mutex other = Mutex.on(client(on), path);
         assertThatThrownBy(() -> get(other.resumeAsync(held.fencingToken())))
                 .isInstanceOf(ExecutionException.class)

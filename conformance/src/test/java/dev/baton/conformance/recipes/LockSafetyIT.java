@@ -38,10 +38,10 @@ class LockSafetyIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void severalLocksOfWhichOneIsLostMeanwhileAreNotAcquired(BackEnd kind) throws Exception {
-        LockHandle b = Mutex.on(client(kind), path + "/b").lock(LIMIT);
+        LockHandle b = Mutex.on(client(kind), path + "/b").acquire(LIMIT);
         Mutex a = Mutex.on(client(kind), path + "/a");
         CompletableFuture<LockHandle> waiting =
-                MultiLock.of(List.of(a, Mutex.on(client(kind), path + "/b"))).lockAsync(LIMIT.multipliedBy(10));
+                MultiLock.of(List.of(a, Mutex.on(client(kind), path + "/b"))).acquireAsync(LIMIT.multipliedBy(10));
         awaitChildren(kind, path + "/b", 2);
         get(observer(kind).deleteAsync(get(a.participantsAsync()).get(0).path()));
         assertThatThrownBy(() -> get(waiting)).cause().isInstanceOf(LockLostException.class);
@@ -52,7 +52,7 @@ class LockSafetyIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void noTaskStartsUnderALostLock(BackEnd kind) throws Exception {
-        LockHandle held = Mutex.on(client(kind), path).lock(LIMIT);
+        LockHandle held = Mutex.on(client(kind), path).acquire(LIMIT);
         get(observer(kind).deleteAsync(held.path()));
         assertThat(get(held.lost())).isEqualTo(LostReason.NODE_DELETED);
         AtomicBoolean begun = new AtomicBoolean();
@@ -68,7 +68,7 @@ class LockSafetyIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void aFailedCancelActionDoesNotStopTheOthers(BackEnd kind) throws Exception {
-        LockHandle held = Mutex.on(client(kind), path).lock(LIMIT);
+        LockHandle held = Mutex.on(client(kind), path).acquire(LIMIT);
         AtomicBoolean told = new AtomicBoolean();
         AtomicBoolean interrupted = new AtomicBoolean();
         assertThatThrownBy(() -> held.run(context -> {
@@ -105,7 +105,7 @@ class LockSafetyIT extends RecipeSuite {
         try {
             assertThat(blocked.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             LockHandle held = Mutex.on(client(kind), path, LockOptions.DEFAULT.withMaxHold(SOON))
-                    .lock(LIMIT);
+                    .acquire(LIMIT);
             assertThat(get(held.lost())).isEqualTo(LostReason.HELD_TOO_LONG);
         } finally {
             over.countDown();
@@ -117,10 +117,10 @@ class LockSafetyIT extends RecipeSuite {
     void aCohortReleasesTheLockAfterARequestForRevocation(BackEnd kind) throws Exception {
         CohortLock cohort = CohortLock.of(Mutex.on(client(kind), path), 1_000);
         Mutex other = Mutex.on(client(kind), path);
-        LockHandle first = cohort.lock(LIMIT);
-        CompletableFuture<LockHandle> theirs = other.lockAsync(LIMIT);
+        LockHandle first = cohort.acquire(LIMIT);
+        CompletableFuture<LockHandle> theirs = other.acquireAsync(LIMIT);
         awaitChildren(kind, path, 2);
-        CompletableFuture<LockHandle> next = cohort.lockAsync(LIMIT);
+        CompletableFuture<LockHandle> next = cohort.acquireAsync(LIMIT);
         get(other.requestRevocationAsync());
         get(first.revocationRequested());
         assertHeld(first); // the holder may ignore the request
@@ -138,8 +138,8 @@ class LockSafetyIT extends RecipeSuite {
         FaultProxy link = link(kind);
         BatonClient client = client(link, LONG_SESSION);
         CohortLock cohort = CohortLock.of(Mutex.on(client, path), 1_000);
-        LockHandle first = cohort.lock(LIMIT);
-        CompletableFuture<Boolean> heldWhenGiven = cohort.lockAsync(LIMIT).thenApply(LockHandle::isHeld);
+        LockHandle first = cohort.acquire(LIMIT);
+        CompletableFuture<Boolean> heldWhenGiven = cohort.acquireAsync(LIMIT).thenApply(LockHandle::isHeld);
         cut(link, client);
         Awaitility.await().atMost(LIMIT).until(() -> first.state() == LockState.SUSPENDED);
         first.release();
@@ -159,7 +159,7 @@ class LockSafetyIT extends RecipeSuite {
             threads.execute(() -> takeTurns(cohort, turns, enough));
             threads.execute(() -> takeTurns(cohort, turns, enough));
             assertThat(turns.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-            get(Mutex.on(client(kind), path).lockAsync(LIMIT)).release();
+            get(Mutex.on(client(kind), path).acquireAsync(LIMIT)).release();
         } finally {
             enough.set(true);
             threads.shutdown();
@@ -167,7 +167,7 @@ class LockSafetyIT extends RecipeSuite {
     }
 
     private static void takeTurns(CohortLock cohort, CountDownLatch turns, AtomicBoolean enough) {
-        cohort.lockAsync(LIMIT).thenAccept(handle -> {
+        cohort.acquireAsync(LIMIT).thenAccept(handle -> {
             turns.countDown();
             if (!enough.get()) {
                 takeTurns(cohort, turns, enough);
@@ -180,7 +180,7 @@ class LockSafetyIT extends RecipeSuite {
     @OnBackEnds
     void theOwnerIsKnownAfterARequestForRevocation(BackEnd kind) throws Exception {
         LockOptions options = LockOptions.DEFAULT.withOwner(LockOwner.of("billing", "pod-7"));
-        LockHandle held = Mutex.on(client(kind), path, options).lock(LIMIT);
+        LockHandle held = Mutex.on(client(kind), path, options).acquire(LIMIT);
         Mutex other = Mutex.on(client(kind), path);
         get(other.requestRevocationAsync());
         get(held.revocationRequested());

@@ -61,7 +61,7 @@ class LockSizeIT extends RecipeSuite {
         Object lock = lookup.findStatic(mutex, "on", MethodType.methodType(mutex, BatonClient.class, String.class))
                 .invoke(client, path);
         AutoCloseable held =
-                (AutoCloseable) lookup.findVirtual(mutex, "lock", MethodType.methodType(handle, Duration.class))
+                (AutoCloseable) lookup.findVirtual(mutex, "acquire", MethodType.methodType(handle, Duration.class))
                         .invoke(lock, LIMIT);
         held.close();
         awaitChildren(kind, path, 0);

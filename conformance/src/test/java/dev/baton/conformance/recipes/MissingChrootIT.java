@@ -53,18 +53,18 @@ class MissingChrootIT extends RecipeSuite {
 
     private Map<String, Use> uses() {
         Map<String, Use> all = new LinkedHashMap<>();
-        all.put("mutex", client -> Mutex.on(client, "/x").lock(LIMIT));
+        all.put("mutex", client -> Mutex.on(client, "/x").acquire(LIMIT));
         all.put(
                 "mutex-of-kazoo",
                 client -> Mutex.on(client, "/x", LockOptions.DEFAULT.withLayout(LockOptions.Layout.KAZOO))
-                        .lock(LIMIT));
+                        .acquire(LIMIT));
         all.put(
                 "reader",
-                client -> DistributedReadWriteLock.on(client, "/x").readLock().lock(LIMIT));
+                client -> DistributedReadWriteLock.on(client, "/x").readLock().acquire(LIMIT));
         all.put("semaphore", client -> DistributedSemaphore.on(client, "/x", 2).acquire(LIMIT));
         all.put(
                 "shared-limit",
-                client -> closing(DistributedSemaphore.open(client, "/x", "/limit", 2))
+                client -> closing(DistributedSemaphore.on(client, "/x", "/limit", 2).start())
                         .setMaxPermits(3));
         all.put(
                 "leader",
@@ -79,7 +79,7 @@ class MissingChrootIT extends RecipeSuite {
         all.put("double", client -> DistributedDoubleBarrier.on(client, "/x", 1).enter(LIMIT));
         all.put(
                 "node",
-                client -> assertThat(closing(PersistentNode.open(client, "/x", new byte[0]))
+                client -> assertThat(closing(PersistentNode.on(client, "/x", new byte[0]).start())
                                 .awaitCreated(LIMIT))
                         .isTrue());
         all.put(
@@ -88,10 +88,10 @@ class MissingChrootIT extends RecipeSuite {
                         .joined()));
         all.put(
                 "queue",
-                client -> closing(SimpleQueue.on(client, "/x", DataCodec.BYTES)).put(new byte[1]));
+                client -> closing(SimpleQueue.on(client, "/x", DataCodec.bytes())).put(new byte[1]));
         all.put(
                 "work",
-                client -> closing(WorkQueue.on(client, "/x", DataCodec.BYTES)).put(new byte[1]));
+                client -> closing(WorkQueue.on(client, "/x", DataCodec.bytes())).put(new byte[1]));
         all.put(
                 "service",
                 client -> get(closing(ServiceDiscovery.on(client, "/x")

@@ -41,12 +41,12 @@ class MutexConformanceIT extends RecipeSuite {
         Mutex first = Mutex.on(client(kind), path);
         Mutex second = Mutex.on(client(kind), path);
 
-        LockHandle held = first.lock(LIMIT);
+        LockHandle held = first.acquire(LIMIT);
         assertHeld(held);
         assertThat(held.state()).isEqualTo(LockState.HELD);
         assertThat(held.remainingLease()).isPositive();
         assertThat(held.path()).startsWith(path + "/_c_").containsPattern("-lock-\\d{10}$");
-        CompletableFuture<LockHandle> waiting = second.lockAsync(LIMIT);
+        CompletableFuture<LockHandle> waiting = second.acquireAsync(LIMIT);
         awaitChildren(kind, path, 2);
         assertThat(waiting).isNotDone();
 
@@ -65,17 +65,17 @@ class MutexConformanceIT extends RecipeSuite {
     @OnBackEnds
     void tryLockWithATimeoutWaitsForTheLock(BackEnd kind) throws Exception {
         Mutex mutex = Mutex.on(client(kind), path);
-        LockHandle held = mutex.lock(LIMIT);
+        LockHandle held = mutex.acquire(LIMIT);
         long start = System.nanoTime();
-        assertThat(mutex.tryLock(Duration.ofMillis(200))).isEmpty();
+        assertThat(mutex.tryAcquire(Duration.ofMillis(200))).isEmpty();
         assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(200));
-        assertThat(get(mutex.tryLockAsync(Duration.ofMillis(20)))).isEmpty();
+        assertThat(get(mutex.tryAcquireAsync(Duration.ofMillis(20)))).isEmpty();
         awaitChildren(kind, path, 1);
-        CompletableFuture<Optional<LockHandle>> waiting = mutex.tryLockAsync(LIMIT);
+        CompletableFuture<Optional<LockHandle>> waiting = mutex.tryAcquireAsync(LIMIT);
         awaitChildren(kind, path, 2);
         held.release();
         get(waiting).orElseThrow().release();
-        try (LockHandle next = mutex.tryLock(LIMIT).orElseThrow()) {
+        try (LockHandle next = mutex.tryAcquire(LIMIT).orElseThrow()) {
             assertHeld(next);
         }
     }
@@ -83,7 +83,7 @@ class MutexConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void aListenerReceivesTheCurrentStateFirst(BackEnd kind) throws Exception {
-        LockHandle held = Mutex.on(client(kind), path).lock(LIMIT);
+        LockHandle held = Mutex.on(client(kind), path).acquire(LIMIT);
         List<LockState> states = new CopyOnWriteArrayList<>();
         held.addListener(states::add);
         held.release();
@@ -101,9 +101,9 @@ class MutexConformanceIT extends RecipeSuite {
         FaultProxy link = link(kind);
         BatonClient client = client(link, LONG_SESSION);
         Mutex mutex = Mutex.on(client, path);
-        LockHandle first = mutex.lock(LIMIT);
+        LockHandle first = mutex.acquire(LIMIT);
         List<String> threads = new CopyOnWriteArrayList<>();
-        CompletableFuture<LockHandle> waiting = mutex.lockAsync(LIMIT);
+        CompletableFuture<LockHandle> waiting = mutex.acquireAsync(LIMIT);
         CompletableFuture<Void> admitted = waiting.thenAccept(handle -> threads.add(name("admitted")));
         awaitChildren(kind, path, 2);
         CompletableFuture<Void> gone = first.releaseAsync().thenRun(() -> threads.add(name("gone")));
@@ -139,7 +139,7 @@ class MutexConformanceIT extends RecipeSuite {
                 .withOperationTimeout(LIMIT)
                 .withMaxInFlight(1)
                 .withOverloadPolicy(OverloadPolicy.AWAIT)));
-        LockHandle held = Mutex.on(full, path).lock(LIMIT);
+        LockHandle held = Mutex.on(full, path).acquire(LIMIT);
         link.hold(Direction.TO_CLIENT);
         CompletableFuture<NodeData> unanswered = full.getDataAsync("/");
 
@@ -162,11 +162,11 @@ class MutexConformanceIT extends RecipeSuite {
     @OnBackEnds
     void tryLockDoesNotWaitAndLeavesNoNode(BackEnd kind) throws Exception {
         Mutex mutex = Mutex.on(client(kind), path);
-        LockHandle held = mutex.tryLock().orElseThrow();
-        assertThat(mutex.tryLock()).isEmpty();
+        LockHandle held = mutex.tryAcquire().orElseThrow();
+        assertThat(mutex.tryAcquire()).isEmpty();
         awaitChildren(kind, path, 1);
         get(held.releaseAsync());
-        Optional<LockHandle> again = mutex.tryLock();
+        Optional<LockHandle> again = mutex.tryAcquire();
         assertThat(again).isPresent();
     }
 
@@ -174,12 +174,12 @@ class MutexConformanceIT extends RecipeSuite {
     @OnBackEnds
     void givingUpInAnyWayLeavesNothing(BackEnd kind) throws Exception {
         Mutex mutex = Mutex.on(client(kind), path);
-        LockHandle held = mutex.lock(LIMIT);
+        LockHandle held = mutex.acquire(LIMIT);
 
-        assertThatThrownBy(() -> mutex.lock(Duration.ofMillis(50))).isInstanceOf(LockTimeoutException.class);
+        assertThatThrownBy(() -> mutex.acquire(Duration.ofMillis(50))).isInstanceOf(LockTimeoutException.class);
         awaitChildren(kind, path, 1);
 
-        CompletableFuture<LockHandle> cancelled = mutex.lockAsync(LIMIT);
+        CompletableFuture<LockHandle> cancelled = mutex.acquireAsync(LIMIT);
         awaitChildren(kind, path, 2);
         cancelled.cancel(false);
         awaitChildren(kind, path, 1);
@@ -187,7 +187,7 @@ class MutexConformanceIT extends RecipeSuite {
         CompletableFuture<Throwable> interruption = new CompletableFuture<>();
         Thread waiter = new Thread(() -> {
             try {
-                mutex.lock(LIMIT);
+                mutex.acquire(LIMIT);
             } catch (InterruptedException | RuntimeException e) {
                 interruption.complete(e);
             }
@@ -204,7 +204,7 @@ class MutexConformanceIT extends RecipeSuite {
     @OnBackEnds
     void isSuspendedWhileDisconnectedAndHeldAgainAfterwards(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        LockHandle held = Mutex.on(client(link, LONG_SESSION), path).lock(LIMIT);
+        LockHandle held = Mutex.on(client(link, LONG_SESSION), path).acquire(LIMIT);
         link.refuse();
         link.cut();
         await().atMost(LIMIT).until(() -> held.state() == LockState.SUSPENDED);
@@ -223,7 +223,7 @@ class MutexConformanceIT extends RecipeSuite {
     void aReleaseWithoutAConnectionIsSentLater(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, LONG_SESSION);
-        LockHandle held = Mutex.on(client, path).lock(LIMIT);
+        LockHandle held = Mutex.on(client, path).acquire(LIMIT);
         link.refuse();
         link.cut();
         await().atMost(LIMIT).until(() -> client.state() != ConnectionState.CONNECTED);
@@ -239,8 +239,8 @@ class MutexConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void aDeletedNodeIsALossAndAdmitsTheNext(BackEnd kind) throws Exception {
-        LockHandle held = Mutex.on(client(kind), path).lock(LIMIT);
-        CompletableFuture<LockHandle> waiting = Mutex.on(client(kind), path).lockAsync(LIMIT);
+        LockHandle held = Mutex.on(client(kind), path).acquire(LIMIT);
+        CompletableFuture<LockHandle> waiting = Mutex.on(client(kind), path).acquireAsync(LIMIT);
         awaitChildren(kind, path, 2);
         observer(kind).deleteAsync(held.path()).get(30, TimeUnit.SECONDS);
         assertThat(get(held.lost())).isEqualTo(LostReason.NODE_DELETED);
@@ -253,8 +253,8 @@ class MutexConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void aWaitingParticipantCreatesADeletedNodeAgain(BackEnd kind) throws Exception {
-        LockHandle held = Mutex.on(client(kind), path).lock(LIMIT);
-        CompletableFuture<LockHandle> waiting = Mutex.on(client(kind), path).lockAsync(LIMIT);
+        LockHandle held = Mutex.on(client(kind), path).acquire(LIMIT);
+        CompletableFuture<LockHandle> waiting = Mutex.on(client(kind), path).acquireAsync(LIMIT);
         awaitChildren(kind, path, 2);
         String ownName = held.path().substring(path.length() + 1);
         for (String name :
@@ -277,9 +277,9 @@ class MutexConformanceIT extends RecipeSuite {
     @OnBackEnds
     void aDisconnectedHolderStopsBeforeTheNextIsAdmitted(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        LockHandle held = Mutex.on(client(link, SHORT_SESSION), path).lock(LIMIT);
+        LockHandle held = Mutex.on(client(link, SHORT_SESSION), path).acquire(LIMIT);
         CompletableFuture<Boolean> heldWhenNextWasAdmitted = new CompletableFuture<>();
-        CompletableFuture<LockHandle> waiting = Mutex.on(client(kind), path).lockAsync(LIMIT);
+        CompletableFuture<LockHandle> waiting = Mutex.on(client(kind), path).acquireAsync(LIMIT);
         waiting.thenAccept(next -> heldWhenNextWasAdmitted.complete(held.isHeld()));
         awaitChildren(kind, path, 2);
         link.blackHole();
@@ -301,7 +301,7 @@ class MutexConformanceIT extends RecipeSuite {
 
     /** Holds a lock for longer than one lease, and returns the states that it had. */
     private static Set<LockState> statesOfAnIdleHolder(BatonClient client, String path) throws Exception {
-        LockHandle held = Mutex.on(client, path).lock(LIMIT);
+        LockHandle held = Mutex.on(client, path).acquire(LIMIT);
         long firstLeaseEndNanos = System.nanoTime() + held.remainingLease().toNanos();
         Set<LockState> seen = EnumSet.noneOf(LockState.class);
         await().atMost(LIMIT).pollInterval(Duration.ofMillis(50)).until(() -> {
@@ -321,7 +321,7 @@ class MutexConformanceIT extends RecipeSuite {
         for (int round = 0; round < 60; round++) {
             // somewhere in the replies to create, list, watch and delete, or in the following handshake
             link.cutAfterBytes(Direction.TO_CLIENT, round * 7L);
-            LockHandle held = mutex.lock(LIMIT);
+            LockHandle held = mutex.acquire(LIMIT);
             assertThat(held.fencingToken()).isGreaterThan(lastToken);
             lastToken = held.fencingToken();
             held.release();
@@ -335,8 +335,8 @@ class MutexConformanceIT extends RecipeSuite {
     void closingTheClientEndsWaitingAndHolding(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
         Mutex mutex = Mutex.on(client, path);
-        LockHandle held = mutex.lock(LIMIT);
-        CompletableFuture<LockHandle> waiting = mutex.lockAsync(LIMIT);
+        LockHandle held = mutex.acquire(LIMIT);
+        CompletableFuture<LockHandle> waiting = mutex.acquireAsync(LIMIT);
         awaitChildren(kind, path, 2);
         client.close();
         assertThatThrownBy(() -> get(waiting))
@@ -344,8 +344,8 @@ class MutexConformanceIT extends RecipeSuite {
                 .hasCauseInstanceOf(ClientClosedException.class);
         assertThat(get(held.lost())).isEqualTo(LostReason.CLIENT_CLOSED);
         awaitChildren(kind, path, 0);
-        assertThatThrownBy(() -> mutex.lock(LIMIT)).isInstanceOf(ClientClosedException.class);
-        assertThatThrownBy(mutex::tryLock).isInstanceOf(ClientClosedException.class);
+        assertThatThrownBy(() -> mutex.acquire(LIMIT)).isInstanceOf(ClientClosedException.class);
+        assertThatThrownBy(mutex::tryAcquire).isInstanceOf(ClientClosedException.class);
     }
 
     @ParameterizedTest
@@ -356,7 +356,7 @@ class MutexConformanceIT extends RecipeSuite {
         client(kind).create(path, null, CreateOptions.DEFAULT.withParents());
         List<CompletableFuture<Long>> tokens = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
-            tokens.add(mutex.lockAsync(LIMIT).thenApply(handle -> {
+            tokens.add(mutex.acquireAsync(LIMIT).thenApply(handle -> {
                 long token = handle.fencingToken();
                 handle.release();
                 return token;

@@ -53,7 +53,7 @@ class NodeFieldReportsIT extends RecipeSuite {
         Map<String, CompletableFuture<?>> calls = new LinkedHashMap<>();
         calls.put("counter add", DistributedCounter.on(client, path).addAndGetAsync(1));
         calls.put("counter get", DistributedCounter.on(client, path).getAsync());
-        calls.put("value set", NodeValue.on(client, path, DataCodec.UTF_8).setAsync("x"));
+        calls.put("value set", NodeValue.on(client, path, DataCodec.utf8()).setAsync("x"));
         calls.put("id", IdAllocator.on(client, path, 10).nextAsync());
         calls.put(
                 "once",
@@ -68,10 +68,10 @@ class NodeFieldReportsIT extends RecipeSuite {
         calls.put("double barrier", DistributedDoubleBarrier.on(client, path, 2).enterAsync(LIMIT));
         calls.put("latch", DistributedCountDownLatch.on(client, path).awaitAsync(LIMIT));
         calls.put("rendezvous", DistributedCyclicBarrier.on(client, path, 2).awaitAsync(LIMIT));
-        calls.put("queue put", SimpleQueue.on(client, path, DataCodec.BYTES).putAsync(bytes("x")));
-        calls.put("queue take", SimpleQueue.on(client, path, DataCodec.BYTES).takeAsync(LIMIT));
-        calls.put("queue poll", SimpleQueue.on(client, path, DataCodec.BYTES).pollAsync());
-        calls.put("work take", WorkQueue.on(client, path, DataCodec.BYTES).takeAsync(LIMIT));
+        calls.put("queue put", SimpleQueue.on(client, path, DataCodec.bytes()).putAsync(bytes("x")));
+        calls.put("queue take", SimpleQueue.on(client, path, DataCodec.bytes()).takeAsync(LIMIT));
+        calls.put("queue poll", SimpleQueue.on(client, path, DataCodec.bytes()).pollAsync());
+        calls.put("work take", WorkQueue.on(client, path, DataCodec.bytes()).takeAsync(LIMIT));
         calls.put(
                 "register",
                 ServiceDiscovery.on(client, path)
@@ -80,7 +80,7 @@ class NodeFieldReportsIT extends RecipeSuite {
         calls.put("query", ServiceDiscovery.on(client, path).queryAsync("s"));
         calls.put("view", ServiceDiscovery.on(client, path).view("s").ready());
         calls.put("join", ProcessGroup.on(client, path).join("m", bytes("")).joined());
-        calls.put("keep", PersistentNode.open(client, path, bytes("")).created());
+        calls.put("keep", PersistentNode.on(client, path, bytes("")).start().created());
         calls.put("group", ProcessGroup.on(client, path).view().ready());
         calls.put("publish", ConfigStore.on(client, path).publishAsync(ConfigUpdate.of(Map.of("a", "1"), "a", "b")));
         calls.put("config", ConfigStore.on(client, path).currentAsync());
@@ -125,7 +125,7 @@ class NodeFieldReportsIT extends RecipeSuite {
         BatonClient client = client(kind);
         DistributedBarrier.on(client, path).set();
         CompletableFuture<Boolean> waiting = DistributedBarrier.on(client, path).awaitAsync(LIMIT);
-        var watching = NodeValue.on(client, path + "/value", DataCodec.UTF_8).addListener(value -> {});
+        var watching = NodeValue.on(client, path + "/value", DataCodec.utf8()).addListener(value -> {});
         var view = ServiceDiscovery.on(client, path).view("s");
         var registration = ServiceDiscovery.on(client, path).register(ServiceInstance.of("s", "i", "h", 1));
         get(registration.registered());
@@ -166,7 +166,7 @@ class NodeFieldReportsIT extends RecipeSuite {
             made.add(thousand.commitAsync());
         }
         get(CompletableFuture.allOf(made.toArray(new CompletableFuture<?>[0])));
-        try (TreeCache cache = TreeCache.open(client, path)) {
+        try (TreeCache cache = TreeCache.on(client, path).start()) {
             get(cache.ready());
             assertThat(cache.children(path)).hasSize(children);
             assertThat(cache.get(path + "/65999").orElseThrow().data()).isEqualTo(bytes("65999"));

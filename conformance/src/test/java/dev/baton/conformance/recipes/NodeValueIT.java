@@ -55,8 +55,8 @@ class NodeValueIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void aValueIsReplacedOnlyIfItIsTheOneThatWasRead(BackEnd kind) throws Exception {
-        NodeValue<String> one = NodeValue.on(client(kind), path, DataCodec.UTF_8);
-        NodeValue<String> other = NodeValue.on(client(kind), path, DataCodec.UTF_8);
+        NodeValue<String> one = NodeValue.on(client(kind), path, DataCodec.utf8());
+        NodeValue<String> other = NodeValue.on(client(kind), path, DataCodec.utf8());
         Versioned<String> missing = one.getVersioned();
         assertThat(missing.value()).isEmpty();
         assertThat(one.compareAndSet(missing, "first")).isTrue();
@@ -79,7 +79,7 @@ class NodeValueIT extends RecipeSuite {
     void ofTwoReplacementsInOneWriteOneSucceeds(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, LONG_SESSION);
-        NodeValue<String> value = NodeValue.on(client, path, DataCodec.UTF_8);
+        NodeValue<String> value = NodeValue.on(client, path, DataCodec.utf8());
         value.set("0");
         link.hold(Direction.TO_CLIENT);
         CompletableFuture<Integer> before = value.updateAndGetAsync(old -> "1").thenApply(Integer::valueOf);
@@ -149,7 +149,7 @@ class NodeValueIT extends RecipeSuite {
     @OnBackEnds
     void dataThatCannotBeDecodedFailReadsAndAreSkippedByListeners(BackEnd kind) throws Exception {
         NodeValue<Integer> number = NodeValue.on(client(kind), path, NUMBER);
-        NodeValue<String> text = NodeValue.on(observer(kind), path, DataCodec.UTF_8);
+        NodeValue<String> text = NodeValue.on(observer(kind), path, DataCodec.utf8());
         text.set("not a number");
         List<Optional<Integer>> values = new CopyOnWriteArrayList<>();
         closing(number.addListener(values::add));
@@ -167,7 +167,7 @@ class NodeValueIT extends RecipeSuite {
     @OnBackEnds
     void aCompressedValueIsSmallAndAPlainOneCanStillBeRead(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
-        DataCodec<String> codec = DataCodec.UTF_8.compressed(1 << 20);
+        DataCodec<String> codec = DataCodec.utf8().compressed(1 << 20);
         NodeValue<String> value = NodeValue.on(client, path, codec);
         String text = "all work and no play ".repeat(2_000);
         value.set(text);

@@ -22,7 +22,7 @@ class QueueBoundIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(calm = true)
     void aSimpleQueueTakesSingleItemsUntilItIsFull(BackEnd kind) throws Exception {
-        SimpleQueue<byte[]> queue = closing(SimpleQueue.on(client(kind), path, DataCodec.BYTES, ITEMS_MAX));
+        SimpleQueue<byte[]> queue = closing(SimpleQueue.on(client(kind), path, DataCodec.bytes(), ITEMS_MAX));
         for (int i = 0; i < ITEMS_MAX; i++) {
             queue.put(bytes("" + i));
         }
@@ -42,7 +42,7 @@ class QueueBoundIT extends RecipeSuite {
         WorkQueue<byte[]> queue = closing(WorkQueue.on(
                 client(kind),
                 path,
-                DataCodec.BYTES,
+                DataCodec.bytes(),
                 WorkQueueOptions.of(ItemRanks.BY_PRIORITY).withMaxItems(ITEMS_MAX)));
         get(queue.putAllAsync(ranked(List.of(bytes("0"), bytes("1"), bytes("2")), 1)));
         for (int i = 3; i < ITEMS_MAX; i++) {

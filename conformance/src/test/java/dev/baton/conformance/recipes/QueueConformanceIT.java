@@ -46,8 +46,8 @@ class QueueConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(ensembles = true)
     void eachItemIsTakenOnceAndInOrder(BackEnd kind) throws Exception {
-        SimpleQueue<byte[]> producer = SimpleQueue.on(client(kind), path, DataCodec.BYTES, 100);
-        SimpleQueue<byte[]> consumer = closing(SimpleQueue.on(client(kind), path, DataCodec.BYTES));
+        SimpleQueue<byte[]> producer = SimpleQueue.on(client(kind), path, DataCodec.bytes(), 100);
+        SimpleQueue<byte[]> consumer = closing(SimpleQueue.on(client(kind), path, DataCodec.bytes()));
         CompletableFuture<byte[]> early = consumer.takeAsync(LIMIT);
         assertThatThrownBy(() -> consumer.take(SHORT)).isInstanceOf(DeadlineExceededException.class);
         assertThat(consumer.poll()).isEmpty();
@@ -76,12 +76,12 @@ class QueueConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void theSequenceNumbersOfAQueueNeverRestart(BackEnd kind) throws Exception {
-        SimpleQueue<byte[]> queue = closing(SimpleQueue.on(client(kind), path, DataCodec.BYTES));
+        SimpleQueue<byte[]> queue = closing(SimpleQueue.on(client(kind), path, DataCodec.bytes()));
         queue.put(bytes("one"));
         assertThat(get(client(kind).existsAsync(path)).orElseThrow().ephemeralOwner())
                 .isZero();
         assertThat(text(queue.take(LIMIT))).isEqualTo("one");
-        SimpleQueue<byte[]> other = closing(SimpleQueue.on(client(kind), path + "/several", DataCodec.BYTES));
+        SimpleQueue<byte[]> other = closing(SimpleQueue.on(client(kind), path + "/several", DataCodec.bytes()));
         get(other.putAllAsync(List.of(bytes("two"), bytes("three"))));
         assertThat(get(client(kind).existsAsync(path + "/several"))
                         .orElseThrow()
@@ -97,8 +97,8 @@ class QueueConformanceIT extends RecipeSuite {
     @OnBackEnds
     void consumersShareItemsWhileConnectionsBreak(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        SimpleQueue<byte[]> one = closing(SimpleQueue.on(client(link, LONG_SESSION), path, DataCodec.BYTES));
-        SimpleQueue<byte[]> other = closing(SimpleQueue.on(client(kind), path, DataCodec.BYTES));
+        SimpleQueue<byte[]> one = closing(SimpleQueue.on(client(link, LONG_SESSION), path, DataCodec.bytes()));
+        SimpleQueue<byte[]> other = closing(SimpleQueue.on(client(kind), path, DataCodec.bytes()));
         List<byte[]> items = new ArrayList<>();
         for (int i = 0; i < 120; i++) {
             items.add(bytes("" + i));
@@ -138,11 +138,11 @@ class QueueConformanceIT extends RecipeSuite {
     void takeSurvivesALostSessionAndEndsWithTheClient(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, BRIEF_SESSION);
-        SimpleQueue<byte[]> queue = closing(SimpleQueue.on(client, path, DataCodec.BYTES));
+        SimpleQueue<byte[]> queue = closing(SimpleQueue.on(client, path, DataCodec.bytes()));
         CompletableFuture<byte[]> take = queue.takeAsync(LIMIT);
         awaitAnswer(client);
         loseSession(link, client);
-        SimpleQueue.on(observer(kind), path, DataCodec.BYTES).put(bytes("late"));
+        SimpleQueue.on(observer(kind), path, DataCodec.bytes()).put(bytes("late"));
         assertThat(text(get(take))).isEqualTo("late");
         CompletableFuture<byte[]> atClose = queue.takeAsync(LIMIT);
         client.close();
@@ -154,12 +154,12 @@ class QueueConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void anItemThatCannotBeReadAtOnceIsTakenLater(BackEnd kind) throws Exception {
-        SimpleQueue.on(observer(kind), path, DataCodec.BYTES).put(bytes("a"));
+        SimpleQueue.on(observer(kind), path, DataCodec.bytes()).put(bytes("a"));
         FaultProxy link = link(kind);
         ReplyBlackhole blackhole = new ReplyBlackhole(link, OpCode.GET_DATA, path + "/qn-0000000000");
         BatonClient client = client(link, BRIEF_SESSION, blackhole);
         CompletableFuture<byte[]> take =
-                closing(SimpleQueue.on(client, path, DataCodec.BYTES)).takeAsync(LIMIT);
+                closing(SimpleQueue.on(client, path, DataCodec.bytes())).takeAsync(LIMIT);
         get(blackhole.begun);
         loseSession(link, client);
         assertThat(text(get(take))).isEqualTo("a");
@@ -176,8 +176,8 @@ class QueueConformanceIT extends RecipeSuite {
         BatonClient client = closing(BatonClient.connect(ClientOptions.of(link.connectString())
                 .withSessionTimeout(LONG_SESSION)
                 .withOperationTimeout(Duration.ofSeconds(2))));
-        SimpleQueue<byte[]> queue = closing(SimpleQueue.on(client, path, DataCodec.BYTES));
-        get(SimpleQueue.on(observer(kind), path, DataCodec.BYTES).putAllAsync(List.of(bytes("a"), bytes("b"))));
+        SimpleQueue<byte[]> queue = closing(SimpleQueue.on(client, path, DataCodec.bytes()));
+        get(SimpleQueue.on(observer(kind), path, DataCodec.bytes()).putAllAsync(List.of(bytes("a"), bytes("b"))));
         assertThat(text(queue.take(LIMIT))).isEqualTo("a");
         awaitAnswer(client);
         cut(link, client);
@@ -189,9 +189,9 @@ class QueueConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(ensembles = true)
     void anItemStaysUntilItIsAcknowledged(BackEnd kind) throws Exception {
-        WorkQueue<byte[]> producer = WorkQueue.on(client(kind), path, DataCodec.BYTES);
-        WorkQueue<byte[]> consumer = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES));
-        WorkQueue<byte[]> other = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES));
+        WorkQueue<byte[]> producer = WorkQueue.on(client(kind), path, DataCodec.bytes());
+        WorkQueue<byte[]> consumer = closing(WorkQueue.on(client(kind), path, DataCodec.bytes()));
+        WorkQueue<byte[]> other = closing(WorkQueue.on(client(kind), path, DataCodec.bytes()));
         assertThatThrownBy(() -> consumer.take(SHORT)).isInstanceOf(DeadlineExceededException.class);
         get(producer.putAllAsync(List.of(bytes("a"), bytes("b"))));
         WorkItem<byte[]> first = consumer.take(LIMIT);
@@ -217,10 +217,10 @@ class QueueConformanceIT extends RecipeSuite {
     void anotherConsumerGetsTheItemOfALostSession(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, BRIEF_SESSION);
-        WorkQueue.on(observer(kind), path, DataCodec.BYTES).put(bytes("precious"));
-        WorkItem<byte[]> first = WorkQueue.on(client, path, DataCodec.BYTES).take(LIMIT);
+        WorkQueue.on(observer(kind), path, DataCodec.bytes()).put(bytes("precious"));
+        WorkItem<byte[]> first = WorkQueue.on(client, path, DataCodec.bytes()).take(LIMIT);
         CompletableFuture<WorkItem<byte[]>> waiting =
-                closing(WorkQueue.on(client(kind), path, DataCodec.BYTES)).takeAsync(LIMIT);
+                closing(WorkQueue.on(client(kind), path, DataCodec.bytes())).takeAsync(LIMIT);
         loseSession(link, client);
         assertThat(first.isHeld()).isFalse();
         WorkItem<byte[]> second = get(waiting);
@@ -239,12 +239,12 @@ class QueueConformanceIT extends RecipeSuite {
         FaultProxy link = link(kind);
         BatonClient client = client(link, BRIEF_SESSION);
         BatonClient other = client(kind);
-        WorkQueue.on(other, path, DataCodec.BYTES).put(bytes("precious"));
+        WorkQueue.on(other, path, DataCodec.bytes()).put(bytes("precious"));
         String result = other.create(path + "-result", bytes("")).path();
-        WorkItem<byte[]> first = WorkQueue.on(client, path, DataCodec.BYTES).take(LIMIT);
+        WorkItem<byte[]> first = WorkQueue.on(client, path, DataCodec.bytes()).take(LIMIT);
         first.fence(client.transaction().setData(result, bytes("first"))).commit();
         CompletableFuture<WorkItem<byte[]>> waiting =
-                closing(WorkQueue.on(other, path, DataCodec.BYTES)).takeAsync(LIMIT);
+                closing(WorkQueue.on(other, path, DataCodec.bytes())).takeAsync(LIMIT);
         loseSession(link, client);
         WorkItem<byte[]> second = get(waiting);
         awaitAnswer(client);
@@ -264,7 +264,7 @@ class QueueConformanceIT extends RecipeSuite {
     void aWaitingCallOfTheSameProcessGetsTheItemOfALostSession(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, BRIEF_SESSION);
-        WorkQueue<byte[]> queue = closing(WorkQueue.on(client, path, DataCodec.BYTES));
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client, path, DataCodec.bytes()));
         queue.put(bytes("precious"));
         WorkItem<byte[]> first = queue.take(LIMIT);
         CompletableFuture<WorkItem<byte[]>> waiting = queue.takeAsync(LIMIT);
@@ -283,12 +283,12 @@ class QueueConformanceIT extends RecipeSuite {
     @OnBackEnds
     void eachItemIsProcessedWhileConnectionsBreak(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(link, LONG_SESSION), path, DataCodec.BYTES));
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(link, LONG_SESSION), path, DataCodec.bytes()));
         List<byte[]> items = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             items.add(bytes("" + i));
         }
-        get(WorkQueue.on(observer(kind), path, DataCodec.BYTES).putAllAsync(items));
+        get(WorkQueue.on(observer(kind), path, DataCodec.bytes()).putAllAsync(items));
         Set<String> done = new TreeSet<>();
         for (int i = 0; i < 40; i++) {
             link.cutAfterBytes(Direction.TO_CLIENT, i * 13L);
@@ -305,7 +305,7 @@ class QueueConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(calm = true)
     void prioritiesAndDelaysAreKept(BackEnd kind) throws Exception {
-        WorkQueue<byte[]> urgent = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES, ItemRanks.BY_PRIORITY));
+        WorkQueue<byte[]> urgent = closing(WorkQueue.on(client(kind), path, DataCodec.bytes(), ItemRanks.BY_PRIORITY));
         for (int priority : new int[] {3, -5, 1}) {
             get(urgent.putAsync(ranked(bytes("" + priority), priority)));
         }
@@ -316,7 +316,7 @@ class QueueConformanceIT extends RecipeSuite {
         }
 
         WorkQueue<byte[]> delayed =
-                closing(WorkQueue.on(client(kind), path + "-delayed", DataCodec.BYTES, ItemRanks.BY_DUE_TIME));
+                closing(WorkQueue.on(client(kind), path + "-delayed", DataCodec.bytes(), ItemRanks.BY_DUE_TIME));
         Instant due = Instant.now().plusMillis(800);
         get(delayed.putAsync(ranked(bytes("later"), due)));
         assertThat(get(delayed.pollAsync())).isEmpty();
@@ -334,7 +334,7 @@ class QueueConformanceIT extends RecipeSuite {
     @OnBackEnds
     void onlyTheHolderCanPostponeAnItemAndItReturnsWhenDue(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
-        WorkQueue<byte[]> queue = closing(WorkQueue.on(client, path, DataCodec.BYTES, ItemRanks.BY_DUE_TIME));
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client, path, DataCodec.bytes(), ItemRanks.BY_DUE_TIME));
         get(queue.putAsync(ranked(bytes("first attempt"), Instant.now())));
         Instant due = Instant.now().plusMillis(800);
         WorkItem<byte[]> first = queue.take(LIMIT);
@@ -355,7 +355,7 @@ class QueueConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void putAllWorksWithEachOrder(BackEnd kind) throws Exception {
-        WorkQueue<byte[]> urgent = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES, ItemRanks.BY_PRIORITY));
+        WorkQueue<byte[]> urgent = closing(WorkQueue.on(client(kind), path, DataCodec.bytes(), ItemRanks.BY_PRIORITY));
         List<String> idle = get(urgent.putAllAsync(ranked(List.of(bytes("c"), bytes("d")), 9)));
         List<String> pressing = get(urgent.putAllAsync(ranked(List.of(bytes("a"), bytes("b")), -9)));
         List<String> ids = new ArrayList<>(pressing);
@@ -368,7 +368,7 @@ class QueueConformanceIT extends RecipeSuite {
         }
 
         WorkQueue<byte[]> delayed =
-                closing(WorkQueue.on(client(kind), path + "-delayed", DataCodec.BYTES, ItemRanks.BY_DUE_TIME));
+                closing(WorkQueue.on(client(kind), path + "-delayed", DataCodec.bytes(), ItemRanks.BY_DUE_TIME));
         get(delayed.putAllAsync(ranked(List.of(bytes("later")), Instant.now().plusSeconds(3_600))));
         List<String> due = get(delayed.putAllAsync(ranked(List.of(bytes("1"), bytes("2")), Instant.now())));
         assertThat(List.of(delayed.take(LIMIT).id(), delayed.take(LIMIT).id())).isEqualTo(due);
@@ -378,14 +378,14 @@ class QueueConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void anItemCanBeRemovedUntilAConsumerHasClaimedIt(BackEnd kind) throws Exception {
-        WorkQueue<byte[]> producer = WorkQueue.on(client(kind), path, DataCodec.BYTES);
+        WorkQueue<byte[]> producer = WorkQueue.on(client(kind), path, DataCodec.bytes());
         String unwanted = producer.put(bytes("no client has taken from this queue yet"));
         assertThat(producer.remove(unwanted)).isTrue();
         assertThat(producer.remove(unwanted)).isFalse();
         assertThat(get(producer.sizeAsync())).isZero();
         String first = producer.put(bytes("a"));
         String second = producer.put(bytes("b"));
-        WorkQueue<byte[]> consumer = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES));
+        WorkQueue<byte[]> consumer = closing(WorkQueue.on(client(kind), path, DataCodec.bytes()));
         WorkItem<byte[]> claimed = consumer.take(LIMIT);
         assertThat(claimed.id()).isEqualTo(first);
         assertThat(producer.remove(first)).isFalse();
@@ -405,8 +405,8 @@ class QueueConformanceIT extends RecipeSuite {
     @OnBackEnds
     void removeAndTakeExcludeEachOtherWhileConnectionsBreak(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        WorkQueue<byte[]> producer = WorkQueue.on(client(link, LONG_SESSION), path, DataCodec.BYTES);
-        WorkQueue<byte[]> consumer = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES));
+        WorkQueue<byte[]> producer = WorkQueue.on(client(link, LONG_SESSION), path, DataCodec.bytes());
+        WorkQueue<byte[]> consumer = closing(WorkQueue.on(client(kind), path, DataCodec.bytes()));
         List<byte[]> items = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             items.add(bytes("" + i));
@@ -441,7 +441,7 @@ class QueueConformanceIT extends RecipeSuite {
     @OnBackEnds
     void anItemThatIsDueFirstIsTakenFirstWhenItIsPutLast(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
-        WorkQueue<byte[]> delayed = closing(WorkQueue.on(client, path, DataCodec.BYTES, ItemRanks.BY_DUE_TIME));
+        WorkQueue<byte[]> delayed = closing(WorkQueue.on(client, path, DataCodec.bytes(), ItemRanks.BY_DUE_TIME));
         CompletableFuture<WorkItem<byte[]>> take = delayed.takeAsync(LIMIT);
         for (int minutes : new int[] {60, 45, 30}) {
             get(delayed.putAsync(ranked(bytes("later"), Instant.now().plusSeconds(60L * minutes))));
@@ -461,8 +461,8 @@ class QueueConformanceIT extends RecipeSuite {
     void aLostReplyToAClaimLeavesTheClaimOfAnotherQueueObjectAlone(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, LONG_SESSION);
-        WorkQueue<byte[]> one = closing(WorkQueue.on(client, path, DataCodec.BYTES));
-        WorkQueue<byte[]> sibling = closing(WorkQueue.on(client, path, DataCodec.BYTES));
+        WorkQueue<byte[]> one = closing(WorkQueue.on(client, path, DataCodec.bytes()));
+        WorkQueue<byte[]> sibling = closing(WorkQueue.on(client, path, DataCodec.bytes()));
         get(one.putAllAsync(List.of(bytes("a"), bytes("b"))));
         WorkItem<byte[]> first = one.take(LIMIT); // it has also listed the second item, and will try to claim it
         WorkItem<byte[]> second = sibling.take(LIMIT);
@@ -487,9 +487,9 @@ class QueueConformanceIT extends RecipeSuite {
     void anItemIsHeldOnlyWhileTheClientCanProveItsSession(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, BRIEF_SESSION);
-        WorkQueue.on(observer(kind), path, DataCodec.BYTES).put(bytes("precious"));
+        WorkQueue.on(observer(kind), path, DataCodec.bytes()).put(bytes("precious"));
         WorkItem<byte[]> item =
-                closing(WorkQueue.on(client, path, DataCodec.BYTES)).take(LIMIT);
+                closing(WorkQueue.on(client, path, DataCodec.bytes())).take(LIMIT);
         long first = ClientHooks.leaseExpiryNanos(client);
         // the client renews the lease while it holds an item, although nothing else happens
         await().atMost(LIMIT).until(() -> ClientHooks.leaseExpiryNanos(client) - first > 0);
@@ -507,8 +507,8 @@ class QueueConformanceIT extends RecipeSuite {
     @OnBackEnds
     void aClosedQueueGivesNoItemsAndSendsNoRequests(BackEnd kind) throws Exception {
         BatonClient client = client(kind.connectString(), BRIEF_SESSION);
-        WorkQueue<byte[]> queue = WorkQueue.on(client, path, DataCodec.BYTES);
-        SimpleQueue<byte[]> simple = SimpleQueue.on(client, path + "-simple", DataCodec.BYTES);
+        WorkQueue<byte[]> queue = WorkQueue.on(client, path, DataCodec.bytes());
+        SimpleQueue<byte[]> simple = SimpleQueue.on(client, path + "-simple", DataCodec.bytes());
         queue.put(bytes("a"));
         WorkItem<byte[]> item = queue.take(LIMIT);
         CompletableFuture<?> waiting = queue.takeAsync(LIMIT);
@@ -538,8 +538,8 @@ class QueueConformanceIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void pollWaitsForAnItemUntilItsTimeout(BackEnd kind) throws Exception {
-        WorkQueue<String> work = closing(WorkQueue.on(client(kind), path + "/work", DataCodec.UTF_8));
-        SimpleQueue<String> simple = closing(SimpleQueue.on(client(kind), path + "/simple", DataCodec.UTF_8));
+        WorkQueue<String> work = closing(WorkQueue.on(client(kind), path + "/work", DataCodec.utf8()));
+        SimpleQueue<String> simple = closing(SimpleQueue.on(client(kind), path + "/simple", DataCodec.utf8()));
         assertThat(work.poll(SHORT)).isEmpty();
         assertThat(simple.poll(SHORT)).isEmpty();
         CompletableFuture<Optional<WorkItem<String>>> claimed = work.pollAsync(LIMIT);
@@ -554,7 +554,7 @@ class QueueConformanceIT extends RecipeSuite {
     @OnBackEnds
     void anItemThatTheCodecRefusesCanBeAcknowledged(BackEnd kind) throws Exception {
         DataCodec<Integer> numbers = DataCodec.of(number -> bytes("" + number), data -> Integer.valueOf(text(data)));
-        WorkQueue.on(client(kind), path, DataCodec.UTF_8).put("no number");
+        WorkQueue.on(client(kind), path, DataCodec.utf8()).put("no number");
         WorkQueue<Integer> queue = closing(WorkQueue.on(client(kind), path, numbers));
         WorkItem<Integer> item = queue.take(LIMIT);
         assertThatThrownBy(item::value)

@@ -40,16 +40,16 @@ class ReadWriteLockIT extends RecipeSuite {
     void readersShareAndWritersDoNot(BackEnd kind) throws Exception {
         DistributedReadWriteLock lock = DistributedReadWriteLock.on(client(kind), path);
         DistributedReadWriteLock other = DistributedReadWriteLock.on(client(kind), path);
-        LockHandle first = lock.readLock().lock(LIMIT);
-        LockHandle second = other.readLock().lock(LIMIT);
+        LockHandle first = lock.readLock().acquire(LIMIT);
+        LockHandle second = other.readLock().acquire(LIMIT);
         assertThat(second.fencingToken()).isGreaterThan(first.fencingToken());
-        assertThat(other.writeLock().tryLock()).isEmpty();
-        CompletableFuture<LockHandle> writer = other.writeLock().lockAsync(LIMIT);
+        assertThat(other.writeLock().tryAcquire()).isEmpty();
+        CompletableFuture<LockHandle> writer = other.writeLock().acquireAsync(LIMIT);
         awaitChildren(kind, path, 3);
-        assertThat(lock.readLock().tryLock())
+        assertThat(lock.readLock().tryAcquire())
                 .as("a reader behind a waiting writer")
                 .isEmpty();
-        CompletableFuture<LockHandle> late = lock.readLock().lockAsync(LIMIT);
+        CompletableFuture<LockHandle> late = lock.readLock().acquireAsync(LIMIT);
         awaitChildren(kind, path, 4);
         first.release();
         awaitChildren(kind, path, 3);
@@ -70,15 +70,15 @@ class ReadWriteLockIT extends RecipeSuite {
     void aDowngradedWriterKeepsWritersOut(BackEnd kind) throws Exception {
         DistributedReadWriteLock lock = DistributedReadWriteLock.on(client(kind), path);
         DistributedReadWriteLock other = DistributedReadWriteLock.on(client(kind), path);
-        LockHandle writer = lock.writeLock().lock(LIMIT);
-        CompletableFuture<LockHandle> waitingWriter = other.writeLock().lockAsync(LIMIT);
+        LockHandle writer = lock.writeLock().acquire(LIMIT);
+        CompletableFuture<LockHandle> waitingWriter = other.writeLock().acquireAsync(LIMIT);
         awaitChildren(kind, path, 2);
         LockHandle reader = get(lock.downgradeAsync(writer));
         awaitChildren(kind, path, 2);
         assertHeld(reader);
         assertThat(writer.isHeld()).isFalse();
         assertThat(reader.fencingToken()).isGreaterThan(writer.fencingToken());
-        assertThat(other.readLock().tryLock()).as("behind the waiting writer").isEmpty();
+        assertThat(other.readLock().tryAcquire()).as("behind the waiting writer").isEmpty();
         assertThat(waitingWriter).isNotDone();
         assertThat(get(lock.participantsAsync()))
                 .first()
@@ -95,8 +95,8 @@ class ReadWriteLockIT extends RecipeSuite {
     void aWriterDowngradedByAnotherObjectExcludesWriters(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
         DistributedReadWriteLock lock = DistributedReadWriteLock.on(client, path);
-        LockHandle writer = lock.writeLock().lock(LIMIT);
-        CompletableFuture<LockHandle> waitingWriter = lock.writeLock().lockAsync(LIMIT);
+        LockHandle writer = lock.writeLock().acquire(LIMIT);
+        CompletableFuture<LockHandle> waitingWriter = lock.writeLock().acquireAsync(LIMIT);
         awaitChildren(kind, path, 2);
         LockHandle reader =
                 get(DistributedReadWriteLock.on(client.namespace("/"), path).downgradeAsync(writer));
@@ -112,13 +112,13 @@ class ReadWriteLockIT extends RecipeSuite {
     @OnBackEnds
     void aLostLockCannotBeDowngraded(BackEnd kind) throws Exception {
         DistributedReadWriteLock lock = DistributedReadWriteLock.on(client(kind), path);
-        LockHandle writer = lock.writeLock().lock(LIMIT);
+        LockHandle writer = lock.writeLock().acquire(LIMIT);
         get(observer(kind).deleteAsync(writer.path()));
         assertThatThrownBy(() -> get(lock.downgradeAsync(writer)))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(LockLostException.class);
         awaitChildren(kind, path, 0);
-        LockHandle reader = lock.readLock().lock(LIMIT);
+        LockHandle reader = lock.readLock().acquire(LIMIT);
         assertThatThrownBy(() -> lock.downgradeAsync(reader)).isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -128,7 +128,7 @@ class ReadWriteLockIT extends RecipeSuite {
         FaultProxy link = link(kind);
         DistributedReadWriteLock lock = DistributedReadWriteLock.on(client(link, LONG_SESSION), path);
         for (int round = 0; round < 12; round++) {
-            LockHandle writer = lock.writeLock().lock(LIMIT);
+            LockHandle writer = lock.writeLock().acquire(LIMIT);
             link.cutAfterBytes(Direction.TO_CLIENT, round * 11L);
             LockHandle reader = get(lock.downgradeAsync(writer));
             assertThat(reader.fencingToken()).isGreaterThan(writer.fencingToken());
@@ -143,7 +143,7 @@ class ReadWriteLockIT extends RecipeSuite {
     void participantsHaveTheirOwners(BackEnd kind) throws Exception {
         LockOptions options = LockOptions.DEFAULT.withOwner(LockOwner.of("bil ling%", "pod-7"));
         DistributedReadWriteLock lock = DistributedReadWriteLock.on(client(kind), path, options);
-        LockHandle writer = lock.writeLock().lock(LIMIT);
+        LockHandle writer = lock.writeLock().acquire(LIMIT);
         var participants = get(lock.participantsAsync());
         assertThat(participants).hasSize(1);
         assertThat(participants.get(0).fencingToken()).isEqualTo(writer.fencingToken());
@@ -163,9 +163,9 @@ class ReadWriteLockIT extends RecipeSuite {
         DistributedReadWriteLock lock = DistributedReadWriteLock.on(client(kind), path);
         DistributedReadWriteLock other = DistributedReadWriteLock.on(
                 client(kind), path, LockOptions.DEFAULT.withRevocationGrace(Duration.ofMillis(300)));
-        LockHandle patient = lock.readLock().lock(LIMIT);
-        LockHandle impatient = other.readLock().lock(LIMIT);
-        CompletableFuture<LockHandle> writer = other.writeLock().lockAsync(LIMIT);
+        LockHandle patient = lock.readLock().acquire(LIMIT);
+        LockHandle impatient = other.readLock().acquire(LIMIT);
+        CompletableFuture<LockHandle> writer = other.writeLock().acquireAsync(LIMIT);
         awaitChildren(kind, path, 3);
         List<LockParticipant> participants = get(other.participantsAsync());
         for (LockParticipant reader : participants.subList(0, 2)) {
@@ -224,7 +224,7 @@ class ReadWriteLockIT extends RecipeSuite {
         for (int i = 0; i < VISITS; i++) {
             boolean writes = random.nextInt(3) == 0;
             FencedLock side = writes ? lock.writeLock() : lock.readLock();
-            try (LockHandle handle = side.lock(LIMIT)) {
+            try (LockHandle handle = side.acquire(LIMIT)) {
                 room.visit(writes);
                 if (writes && random.nextBoolean()) {
                     LockHandle reader = get(lock.downgradeAsync(handle));

@@ -69,7 +69,7 @@ abstract class RecipeSuite {
      */
     static void runOnCallbackThread(BatonClient client, Runnable action) {
         AtomicBoolean done = new AtomicBoolean();
-        client.addListener(state -> {
+        client.addConnectionStateListener(state -> {
             if (!done.getAndSet(true)) {
                 action.run();
             }
@@ -149,8 +149,8 @@ abstract class RecipeSuite {
     final void loseSession(FaultProxy link, BatonClient client) {
         long session = client.sessionId();
         CompletableFuture<Void> lost = new CompletableFuture<>();
-        client.addListener(change -> {
-            if (change.current() == ConnectionState.LOST && change.oldSessionId() == session) {
+        client.addConnectionStateListener(change -> {
+            if (change.state() == ConnectionState.LOST && change.oldSessionId() == session) {
                 lost.complete(null);
             }
         });

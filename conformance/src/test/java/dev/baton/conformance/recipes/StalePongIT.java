@@ -83,10 +83,10 @@ class StalePongIT extends RecipeSuite {
         try (CuratorPair curators = new CuratorPair(follower, leader, path + "/curator")) {
             BatonClient near = client(follower.connectString(), Duration.ofMillis(SESSION_MILLIS));
             BatonClient far = client(leader.connectString(), Duration.ofMillis(SESSION_MILLIS));
-            LockHandle held = Mutex.on(near, path + "/baton").lock(LIMIT);
+            LockHandle held = Mutex.on(near, path + "/baton").acquire(LIMIT);
             Future<Void> work = work(near, path + "/work");
             Holder holder = new Holder(held, work::isDone);
-            CompletableFuture<LockHandle> next = Mutex.on(far, path + "/baton").lockAsync(LIMIT);
+            CompletableFuture<LockHandle> next = Mutex.on(far, path + "/baton").acquireAsync(LIMIT);
             CompletableFuture<Boolean> overlapAtHandOver = next.thenApply(handle -> holder.admitNext(handle));
             await().atMost(LIMIT)
                     .until(() -> far.getChildrenAsync(path + "/baton")

@@ -40,7 +40,7 @@ class WatchesLeftIT extends RecipeSuite {
         BatonClient holder = client(kind);
         List<CompletableFuture<LockHandle>> held = new ArrayList<>();
         for (int i = 0; i < LOCKS; i++) {
-            held.add(Mutex.on(holder, path + "/" + i).lockAsync(LIMIT));
+            held.add(Mutex.on(holder, path + "/" + i).acquireAsync(LIMIT));
         }
         for (CompletableFuture<LockHandle> each : held) {
             assertHeld(get(each));
@@ -50,7 +50,7 @@ class WatchesLeftIT extends RecipeSuite {
         for (int round = 0; round < 2; round++) {
             List<CompletableFuture<LockHandle>> waiting = new ArrayList<>();
             for (int i = 0; i < LOCKS; i++) {
-                waiting.add(Mutex.on(waiter, path + "/" + i).lockAsync(LIMIT));
+                waiting.add(Mutex.on(waiter, path + "/" + i).acquireAsync(LIMIT));
             }
             await("watches").atMost(LIMIT).until(() -> watched(kind, waiter) >= LOCKS);
             waiting.forEach(each -> each.cancel(false));
@@ -63,12 +63,12 @@ class WatchesLeftIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void aTimeoutIsNoExceptionFromThat(BackEnd kind) throws Exception {
-        Mutex.on(client(kind), path).lock(LIMIT);
+        Mutex.on(client(kind), path).acquire(LIMIT);
         FaultProxy link = link(kind);
         BatonClient waiter = client(link, LONG_SESSION);
         Mutex mutex = Mutex.on(waiter, path);
         for (int i = 0; i < 10; i++) {
-            assertThatThrownBy(() -> mutex.lock(Duration.ofMillis(50))).isInstanceOf(LockTimeoutException.class);
+            assertThatThrownBy(() -> mutex.acquire(Duration.ofMillis(50))).isInstanceOf(LockTimeoutException.class);
         }
         awaitNoWatches(kind, waiter);
         reconnect(link, waiter);
@@ -89,9 +89,9 @@ class WatchesLeftIT extends RecipeSuite {
         Mutex ours = Mutex.on(client, path);
         Mutex theirs = Mutex.on(client(kind), path);
         for (int i = 0; i < 20; i++) {
-            LockHandle before = theirs.lock(LIMIT);
-            CompletableFuture<LockHandle> next = ours.lockAsync(LIMIT);
-            CompletableFuture<LockHandle> last = ours.lockAsync(LIMIT);
+            LockHandle before = theirs.acquire(LIMIT);
+            CompletableFuture<LockHandle> next = ours.acquireAsync(LIMIT);
+            CompletableFuture<LockHandle> last = ours.acquireAsync(LIMIT);
             awaitChildren(kind, path, 3);
             before.release();
             get(get(next).releaseAsync());
@@ -104,12 +104,12 @@ class WatchesLeftIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void whatFollowsANodeTakesItsWatchesAlong(BackEnd kind) throws Exception {
-        LockHandle held = Mutex.on(client(kind), path).lock(LIMIT);
+        LockHandle held = Mutex.on(client(kind), path).acquire(LIMIT);
         FaultProxy link = link(kind);
         BatonClient client = client(link, LONG_SESSION);
-        LeaderView present = LeaderView.open(client, path);
-        LeaderView absent = LeaderView.open(client, path + "/absent");
-        DistributedSemaphore semaphore = DistributedSemaphore.open(client, path + "/s", path + "/limit", 2);
+        LeaderView present = LeaderView.on(client, path).start();
+        LeaderView absent = LeaderView.on(client, path + "/absent").start();
+        DistributedSemaphore semaphore = DistributedSemaphore.on(client, path + "/s", path + "/limit", 2).start();
         await("watches").atMost(LIMIT).until(() -> watched(kind, client) == 3);
 
         present.close();

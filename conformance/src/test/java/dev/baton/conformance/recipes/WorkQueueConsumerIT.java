@@ -39,7 +39,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(ensembles = true)
     void itemsAreProcessedConcurrentlyAndAcknowledged(BackEnd kind) throws Exception {
-        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES));
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.bytes()));
         queue.putAll(items(40));
         Queue<String> processed = new ConcurrentLinkedQueue<>();
         CountDownLatch four = new CountDownLatch(4);
@@ -58,7 +58,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void anItemThatFailsComesAgainAfterAPauseAndHoldsUpNoOther(BackEnd kind) throws Exception {
-        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES));
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.bytes()));
         queue.put(bytes("poison"));
         queue.putAll(items(10));
         Queue<Instant> attempts = new ConcurrentLinkedQueue<>();
@@ -84,7 +84,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void aHandlerCanPostponeItsItem(BackEnd kind) throws Exception {
-        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES, ItemRanks.BY_DUE_TIME));
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.bytes(), ItemRanks.BY_DUE_TIME));
         queue.put(ranked(bytes("first"), Instant.now()));
         Queue<String> processed = new ConcurrentLinkedQueue<>();
         closing(queue.consume(1, item -> {
@@ -101,11 +101,11 @@ class WorkQueueConsumerIT extends RecipeSuite {
     @OnBackEnds
     void noItemIsLostWhileConnectionsBreak(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        WorkQueue<byte[]> producer = WorkQueue.on(observer(kind), path, DataCodec.BYTES);
+        WorkQueue<byte[]> producer = WorkQueue.on(observer(kind), path, DataCodec.bytes());
         producer.putAll(items(40));
         Queue<String> processed = new ConcurrentLinkedQueue<>();
         AtomicInteger round = new AtomicInteger();
-        closing(closing(WorkQueue.on(client(link, LONG_SESSION), path, DataCodec.BYTES))
+        closing(closing(WorkQueue.on(client(link, LONG_SESSION), path, DataCodec.bytes()))
                 .consume(2, item -> {
                     processed.add(text(item.value()));
                     link.cutAfterBytes(Direction.TO_CLIENT, round.incrementAndGet() * 13L);
@@ -119,12 +119,12 @@ class WorkQueueConsumerIT extends RecipeSuite {
     void anotherConsumerGetsTheItemOfALostSessionAndTheFirstOneGoesOn(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, BRIEF_SESSION);
-        WorkQueue<byte[]> producer = WorkQueue.on(observer(kind), path, DataCodec.BYTES);
+        WorkQueue<byte[]> producer = WorkQueue.on(observer(kind), path, DataCodec.bytes());
         producer.put(bytes("precious"));
         CompletableFuture<WorkItem<byte[]>> started = new CompletableFuture<>();
         CountDownLatch goOn = new CountDownLatch(1);
         Queue<String> here = new ConcurrentLinkedQueue<>();
-        closing(closing(WorkQueue.on(client, path, DataCodec.BYTES)).consume(1, item -> {
+        closing(closing(WorkQueue.on(client, path, DataCodec.bytes())).consume(1, item -> {
             started.complete(item);
             goOn.await();
             here.add(text(item.value()));
@@ -134,7 +134,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
         assertThatThrownBy(lost::requireHeld).isInstanceOf(LockLostException.class);
 
         CompletableFuture<Long> token = new CompletableFuture<>();
-        WorkQueueConsumer other = closing(closing(WorkQueue.on(client(kind), path, DataCodec.BYTES))
+        WorkQueueConsumer other = closing(closing(WorkQueue.on(client(kind), path, DataCodec.bytes()))
                 .consume(1, item -> token.complete(item.fencingToken())));
         assertThat(get(token)).isGreaterThan(lost.fencingToken());
         awaitChildren(kind, path, 0);
@@ -149,7 +149,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void closeWaitsForRunningHandlersAndTakesNoMoreItems(BackEnd kind) throws Exception {
-        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES));
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.bytes()));
         queue.putAll(items(3));
         CompletableFuture<Void> started = new CompletableFuture<>();
         CountDownLatch goOn = new CountDownLatch(1);
@@ -170,7 +170,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void closeInterruptsAHandlerAfterTheTimeoutAndReleasesItsItem(BackEnd kind) throws Exception {
-        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.BYTES));
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.bytes()));
         queue.put(bytes("long"));
         CompletableFuture<Void> started = new CompletableFuture<>();
         CompletableFuture<Void> interrupted = new CompletableFuture<>();
@@ -194,7 +194,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void aConsumerEndsWithItsQueue(BackEnd kind) throws Exception {
-        WorkQueue<byte[]> queue = WorkQueue.on(client(kind), path, DataCodec.BYTES);
+        WorkQueue<byte[]> queue = WorkQueue.on(client(kind), path, DataCodec.bytes());
         WorkQueueConsumer consumer = queue.consume(3, item -> {});
         queue.close();
         await().atMost(LIMIT).until(() -> consumer.toString().contains("closed"));

@@ -132,7 +132,7 @@ public final class IdempotentExecutor {
         CompletableFuture<Result> answer = read(result, timeout)
                 .thenCompose(stored -> stored.exists()
                         ? CompletableFuture.completedFuture(new Result(stored.bytes(), true))
-                        : mutex.lockAsync(timeout).thenCompose(lock -> underLock(result, lock, timeout, task)));
+                        : mutex.acquireAsync(timeout).thenCompose(lock -> underLock(result, lock, timeout, task)));
         return callbacks.unwrappedResult(answer);
     }
 

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import dev.baton.recipes.discovery.ServiceInstance.Draft;
+import dev.baton.recipes.discovery.ServiceInstance.Builder;
 import dev.baton.recipes.internal.node.Json;
 import java.io.IOException;
 import java.util.Objects;
@@ -48,16 +48,16 @@ final class InstanceJson {
         }
 
         private ServiceInstance merged(ServiceInstance before, ServiceInstance after) {
-            return instance.with(draft -> {
-                draft.address = changed(ServiceInstance::host, before, after);
-                draft.port = changed(ServiceInstance::port, before, after);
-                draft.sslPort = changed(ServiceInstance::sslPort, before, after);
-                draft.payload = changed(ServiceInstance::payload, before, after);
-                draft.registrationTimeMillis = changed(ServiceInstance::registrationTimeMillis, before, after);
-                draft.uriSpec = changed(ServiceInstance::uriSpec, before, after);
-                draft.state = changed(ServiceInstance::state, before, after);
-                draft.zone = changed(ServiceInstance::zone, before, after);
-                draft.weight = changed(ServiceInstance::weight, before, after);
+            return instance.with(builder -> {
+                builder.address = changed(ServiceInstance::host, before, after);
+                builder.port = changed(ServiceInstance::port, before, after);
+                builder.sslPort = changed(ServiceInstance::sslPort, before, after);
+                builder.payload = changed(ServiceInstance::payload, before, after);
+                builder.registrationTimeMillis = changed(ServiceInstance::registrationTimeMillis, before, after);
+                builder.uriSpec = changed(ServiceInstance::uriSpec, before, after);
+                builder.state = changed(ServiceInstance::state, before, after);
+                builder.zone = changed(ServiceInstance::zone, before, after);
+                builder.weight = changed(ServiceInstance::weight, before, after);
             });
         }
 
@@ -136,7 +136,7 @@ final class InstanceJson {
      * @throws IOException if the data are not an instance
      */
     static Entry readEntry(byte[] json) throws IOException {
-        Draft draft = new Draft();
+        Builder builder = new Builder();
         Switches switches = new Switches();
         try (JsonParser in = FACTORY.createParser(json)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
@@ -144,36 +144,36 @@ final class InstanceJson {
             }
             for (String member = in.nextFieldName(); member != null; member = in.nextFieldName()) {
                 JsonToken value = in.nextToken();
-                readMember(draft, switches, member, value, in);
+                readMember(builder, switches, member, value, in);
             }
         }
         try {
-            draft.state = switches.ownState();
-            return new Entry(draft.toInstance(), switches.isDisabled());
+            builder.state = switches.ownState();
+            return new Entry(builder.build(), switches.isDisabled());
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    private static void readMember(Draft draft, Switches switches, String member, JsonToken value, JsonParser in)
+    private static void readMember(Builder builder, Switches switches, String member, JsonToken value, JsonParser in)
             throws IOException {
         switch (member) {
-            case "name" -> draft.name = in.getValueAsString("");
-            case "id" -> draft.id = in.getValueAsString("");
-            case "address" -> draft.address = in.getValueAsString("");
-            case "port" -> draft.port = value == JsonToken.VALUE_NULL ? null : in.getValueAsInt();
-            case "sslPort" -> draft.sslPort = value == JsonToken.VALUE_NULL ? null : in.getValueAsInt();
-            case "payload" -> draft.payload = copy(value, in);
-            case "registrationTimeUTC" -> draft.registrationTimeMillis = in.getValueAsLong();
-            case "serviceType" -> draft.type = type(in.getValueAsString(""));
-            case "uriSpec" -> draft.uriSpec = copy(value, in);
+            case "name" -> builder.name = in.getValueAsString("");
+            case "id" -> builder.id = in.getValueAsString("");
+            case "address" -> builder.address = in.getValueAsString("");
+            case "port" -> builder.port = value == JsonToken.VALUE_NULL ? null : in.getValueAsInt();
+            case "sslPort" -> builder.sslPort = value == JsonToken.VALUE_NULL ? null : in.getValueAsInt();
+            case "payload" -> builder.payload = copy(value, in);
+            case "registrationTimeUTC" -> builder.registrationTimeMillis = in.getValueAsLong();
+            case "serviceType" -> builder.type = type(in.getValueAsString(""));
+            case "uriSpec" -> builder.uriSpec = copy(value, in);
             case "enabled" -> switches.enabled = in.getValueAsBoolean(true);
-            case "baton" -> readExtension(draft, switches, value, in);
+            case "baton" -> readExtension(builder, switches, value, in);
             default -> in.skipChildren();
         }
     }
 
-    private static void readExtension(Draft draft, Switches switches, JsonToken value, JsonParser in)
+    private static void readExtension(Builder builder, Switches switches, JsonToken value, JsonParser in)
             throws IOException {
         if (value != JsonToken.START_OBJECT) {
             in.skipChildren();
@@ -183,9 +183,9 @@ final class InstanceJson {
             in.nextToken();
             switch (member) {
                 case "state" -> switches.state = in.getValueAsString("");
-                case "zone" -> draft.zone = in.getValueAsString("");
+                case "zone" -> builder.zone = in.getValueAsString("");
                 case "switchedOff" -> switches.switchedOff = in.getValueAsBoolean(false);
-                case "weight" -> draft.weight = in.getValueAsInt(ServiceInstance.WEIGHT_DEFAULT);
+                case "weight" -> builder.weight = in.getValueAsInt(ServiceInstance.WEIGHT_DEFAULT);
                 default -> in.skipChildren();
             }
         }

@@ -63,39 +63,6 @@ public final class LoadBalancer implements AutoCloseable {
         this.closeView = closeView;
     }
 
-    /** Returns a balancer that closes its view. */
-    static LoadBalancer owning(ServiceView view, LoadBalancingPolicy policy) {
-        return new LoadBalancer(
-                () -> view.snapshot().up(),
-                policy,
-                OutlierOptions.DEFAULT,
-                System::nanoTime,
-                view::noInstance,
-                view::close);
-    }
-
-    /** Returns a balancer for the instances of a view, which several balancers can share. You close the view. */
-    public static LoadBalancer of(ServiceView view, LoadBalancingPolicy policy, OutlierOptions outliers) {
-        return of(view, policy, outliers, instance -> true);
-    }
-
-    /**
-     * Returns a balancer for some instances of a view, for example those of one version. The fractions of
-     * {@link OutlierOptions} refer to these instances.
-     *
-     * @param filter the balancer calls it for each instance that is up, at each choice; it must be quick
-     */
-    public static LoadBalancer of(
-            ServiceView view, LoadBalancingPolicy policy, OutlierOptions outliers, Predicate<ServiceInstance> filter) {
-        return new LoadBalancer(
-                () -> filtered(view.snapshot().up(), filter),
-                policy,
-                outliers,
-                System::nanoTime,
-                view::noInstance,
-                () -> {});
-    }
-
     static List<ServiceInstance> filtered(List<ServiceInstance> up, Predicate<ServiceInstance> filter) {
         return up.stream().filter(filter).toList();
     }

@@ -120,12 +120,11 @@ public final class ServiceDiscovery {
     public LoadBalancer loadBalancer(String service, LoadBalancingPolicy policy) throws InterruptedException {
         ServiceView view = view(service);
         try {
-            boolean unused = view.awaitReady(client.operationTimeout());
+            return view.loadBalancer(policy, OutlierOptions.DEFAULT, instance -> true, view::close);
         } catch (InterruptedException | RuntimeException e) {
             view.close();
             throw e;
         }
-        return LoadBalancer.owning(view, policy);
     }
 
     /**

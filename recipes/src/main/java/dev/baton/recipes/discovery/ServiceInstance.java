@@ -31,10 +31,12 @@ public final class ServiceInstance {
     private final String zone;
     private final int weight;
 
-    /** The members of an instance, while one is made from another instance or from JSON. */
-    static final class Draft {
+    /** Collects the name, id and address of an instance. The {@code with} methods of the instance set all else. */
+    public static final class Builder {
         String name = "";
         String id = "";
+
+        @Nullable
         String address = "";
 
         @Nullable
@@ -56,24 +58,51 @@ public final class ServiceInstance {
         String zone = "";
         int weight = WEIGHT_DEFAULT;
 
-        ServiceInstance toInstance() {
+        Builder() {}
+
+        /** Sets the name of the service. */
+        public Builder name(String newName) {
+            name = newName;
+            return this;
+        }
+
+        /** Sets the id, which is unique within the service. Default: a random one. */
+        public Builder id(String newId) {
+            id = newId;
+            return this;
+        }
+
+        /** Sets a host name or an IP address. It has no default. */
+        public Builder host(String newHost) {
+            address = newHost;
+            return this;
+        }
+
+        /** Sets the port without TLS. Default: none. */
+        public Builder port(int newPort) {
+            port = newPort;
+            return this;
+        }
+
+        /** Returns the instance. */
+        public ServiceInstance build() {
             return new ServiceInstance(this);
         }
     }
 
-    private ServiceInstance(Draft draft) {
-        name = RecipeUtils.name("service name", draft.name);
-        id = RecipeUtils.name("instance id", draft.id);
-        address = Objects.requireNonNull(draft.address, "address");
-        port = checkPort("port", draft.port);
-        sslPort = checkPort("sslPort", draft.sslPort);
-        payload = draft.payload;
-        registrationTimeMillis = draft.registrationTimeMillis;
-        type = Objects.requireNonNull(draft.type, "type");
-        uriSpec = draft.uriSpec;
-        state = Objects.requireNonNull(draft.state, "state");
-        zone = Objects.requireNonNull(draft.zone, "zone");
-        weight = draft.weight;
+    private ServiceInstance(Builder builder) {
+        name = RecipeUtils.name("service name", builder.name);
+        id = RecipeUtils.name("instance id", builder.id);
+        address = Objects.requireNonNull(builder.address, "an instance needs a host");
+        port = checkPort("port", builder.port);
+        sslPort = checkPort("sslPort", builder.sslPort);
+        payload = builder.payload;
+        registrationTimeMillis = builder.registrationTimeMillis;
+        type = Objects.requireNonNull(builder.type, "type");
+        uriSpec = builder.uriSpec;
+        state = Objects.requireNonNull(builder.state, "state");
+        zone = Objects.requireNonNull(builder.zone, "zone");
+        weight = builder.weight;
         if (weight < 1 || weight > WEIGHT_MAX) {
             throw new IllegalArgumentException("weight is " + weight + "; it must be 1 to " + WEIGHT_MAX);
         }
@@ -95,46 +124,53 @@ public final class ServiceInstance {
      * @param port the port without TLS
      */
     public static ServiceInstance of(String name, String id, String host, int port) {
-        Draft draft = new Draft();
-        draft.name = name;
-        draft.id = id;
-        draft.address = host;
-        draft.port = port;
-        draft.registrationTimeMillis = System.currentTimeMillis();
-        return draft.toInstance();
+        return builder(name).host(host).id(id).port(port).build();
     }
 
     /** Does the same as {@link #of(String, String, String, int)}, with a random id. */
     public static ServiceInstance of(String name, String host, int port) {
-        return of(name, UUID.randomUUID().toString(), host, port);
+        return builder(name).host(host).port(port).build();
     }
 
-    ServiceInstance with(Consumer<Draft> change) {
-        Draft draft = new Draft();
-        draft.name = name;
-        draft.id = id;
-        draft.address = address;
-        draft.port = port;
-        draft.sslPort = sslPort;
-        draft.payload = payload;
-        draft.registrationTimeMillis = registrationTimeMillis;
-        draft.type = type;
-        draft.uriSpec = uriSpec;
-        draft.state = state;
-        draft.zone = zone;
-        draft.weight = weight;
-        change.accept(draft);
-        return draft.toInstance();
+    /** Returns a builder for an instance of a service, see {@link #of(String, String, String, int)}. */
+    public static Builder builder(String name) {
+        Builder builder = new Builder().name(name).id(UUID.randomUUID().toString());
+        builder.address = null;
+        builder.registrationTimeMillis = System.currentTimeMillis();
+        return builder;
+    }
+
+    /** Returns a builder without the name of a service. */
+    public static Builder builder() {
+        return builder("");
+    }
+
+    ServiceInstance with(Consumer<Builder> change) {
+        Builder builder = new Builder();
+        builder.name = name;
+        builder.id = id;
+        builder.address = address;
+        builder.port = port;
+        builder.sslPort = sslPort;
+        builder.payload = payload;
+        builder.registrationTimeMillis = registrationTimeMillis;
+        builder.type = type;
+        builder.uriSpec = uriSpec;
+        builder.state = state;
+        builder.zone = zone;
+        builder.weight = weight;
+        change.accept(builder);
+        return builder.build();
     }
 
     /** Sets whether clients send requests to the instance. */
     public ServiceInstance withState(InstanceState newState) {
-        return with(draft -> draft.state = newState);
+        return with(builder -> builder.state = newState);
     }
 
     /** Sets the zone in which the instance runs, for {@link LoadBalancingPolicy#zoneAware}. Default "": unknown. */
     public ServiceInstance withZone(String newZone) {
-        return with(draft -> draft.zone = newZone);
+        return with(builder -> builder.zone = newZone);
     }
 
     /**
@@ -142,19 +178,19 @@ public final class ServiceInstance {
      * Default 100.
      */
     public ServiceInstance withWeight(int newWeight) {
-        return with(draft -> draft.weight = newWeight);
+        return with(builder -> builder.weight = newWeight);
     }
 
     /** Sets the port with TLS; null for none. */
     public ServiceInstance withSslPort(@Nullable Integer newSslPort) {
-        return with(draft -> draft.sslPort = newSslPort);
+        return with(builder -> builder.sslPort = newSslPort);
     }
 
     /**
      * Sets a JSON value as the payload; null for none. Curator's clients expect an object with a member {@code @class}.
      */
     public ServiceInstance withPayload(@Nullable String newPayload) {
-        return with(draft -> draft.payload = newPayload);
+        return with(builder -> builder.payload = newPayload);
     }
 
     /**
@@ -169,7 +205,7 @@ public final class ServiceInstance {
 
     /** Sets how long the registration lasts. */
     public ServiceInstance withType(ServiceType newType) {
-        return with(draft -> draft.type = newType);
+        return with(builder -> builder.type = newType);
     }
 
     /**
@@ -180,7 +216,7 @@ public final class ServiceInstance {
      *     {@code registration-time-utc} and {@code service-type}. Null for no template
      */
     public ServiceInstance withUriTemplate(@Nullable String template) {
-        return with(draft -> draft.uriSpec = template == null ? null : UriTemplate.parse(template));
+        return with(builder -> builder.uriSpec = template == null ? null : UriTemplate.parse(template));
     }
 
     /** Returns the name of the service. */

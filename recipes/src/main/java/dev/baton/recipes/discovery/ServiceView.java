@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -107,6 +108,46 @@ public final class ServiceView implements AutoCloseable {
     /** Waits for {@link #ready()}. Returns whether the view was ready in time. */
     public boolean awaitReady(Duration timeout) throws InterruptedException {
         return RecipeUtils.isInTime(client, this::ready, timeout);
+    }
+
+    /** Returns a balancer with {@link OutlierOptions#DEFAULT}, see {@link #loadBalancer(LoadBalancingPolicy, OutlierOptions)}. */
+    public LoadBalancer loadBalancer(LoadBalancingPolicy policy) throws InterruptedException {
+        return loadBalancer(policy, OutlierOptions.DEFAULT);
+    }
+
+    /**
+     * Returns a balancer for the instances of this view, which several balancers can share. You close the view. If the
+     * view knows no instance yet, the call waits for {@link #ready()}, at most for the timeout of the client.
+     */
+    public LoadBalancer loadBalancer(LoadBalancingPolicy policy, OutlierOptions outliers) throws InterruptedException {
+        return loadBalancer(policy, outliers, instance -> true);
+    }
+
+    /**
+     * Returns a balancer for some instances of this view, for example those of one version. The fractions of
+     * {@link OutlierOptions} refer to these instances.
+     *
+     * @param filter the balancer calls it for each instance that is up, at each choice; it must be quick
+     */
+    public LoadBalancer loadBalancer(
+            LoadBalancingPolicy policy, OutlierOptions outliers, Predicate<ServiceInstance> filter)
+            throws InterruptedException {
+        return loadBalancer(policy, outliers, filter, () -> {});
+    }
+
+    LoadBalancer loadBalancer(
+            LoadBalancingPolicy policy, OutlierOptions outliers, Predicate<ServiceInstance> filter, Runnable onClose)
+            throws InterruptedException {
+        if (latest.instances().isEmpty()) {
+            boolean unused = awaitReady(client.operationTimeout());
+        }
+        return new LoadBalancer(
+                () -> LoadBalancer.filtered(latest.up(), filter),
+                policy,
+                outliers,
+                System::nanoTime,
+                this::noInstance,
+                onClose);
     }
 
     /**

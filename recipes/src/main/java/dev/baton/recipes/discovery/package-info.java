@@ -7,7 +7,7 @@
  * ServiceRegistration mine = discovery.register(ServiceInstance.of("orders", "orders-1", "10.0.0.7", 8080));
  *
  * ServiceView payments = discovery.view("payments");
- * LoadBalancer balancer = LoadBalancer.of(payments, LoadBalancingPolicy.powerOfTwoChoices());
+ * LoadBalancer balancer = payments.loadBalancer(LoadBalancingPolicy.powerOfTwoChoices());
  * String reply = balancer.call(instance -> http.get(instance.uri()));
  * }</pre>
  *

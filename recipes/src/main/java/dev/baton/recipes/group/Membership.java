@@ -33,7 +33,7 @@ public final class Membership implements AutoCloseable {
         this.client = client;
         this.path = ZnodePath.child(group, id);
         this.id = id;
-        this.node = PersistentNode.open(client, path, data);
+        this.node = PersistentNode.on(client, path, data).start();
     }
 
     /** Returns the id of this member. */

@@ -240,7 +240,7 @@ public final class PartitionAssigner implements AutoCloseable {
         public void claim(String partition, int ticket) {
             LockOptions owner = LockOptions.DEFAULT.withOwner(LockOwner.of("partitioner", options.id()));
             CompletableFuture<LockHandle> future =
-                    Mutex.on(client, path + "/claims/" + partition, owner).lockAsync(UNLIMITED);
+                    Mutex.on(client, path + "/claims/" + partition, owner).acquireAsync(UNLIMITED);
             claims.put(ticket, new Claim(future));
             future.whenComplete((handle, error) -> serial.execute(() -> {
                 if (error == null) {

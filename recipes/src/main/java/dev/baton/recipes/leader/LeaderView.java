@@ -16,6 +16,7 @@ import dev.baton.wire.path.ZnodePath;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -28,8 +29,9 @@ public final class LeaderView implements AutoCloseable {
     private final Callbacks callbacks;
     private final String path;
     private final OrderedNotifier<Optional<Participant>> listeners = new OrderedNotifier<>();
-    private final ListenerRegistration watch;
+    private final AtomicBoolean started = new AtomicBoolean();
 
+    private volatile ListenerRegistration watch = () -> {};
     private volatile Optional<Participant> leader = Optional.empty();
     private volatile boolean closed;
 
@@ -41,17 +43,31 @@ public final class LeaderView implements AutoCloseable {
         this.client = ClientHooks.onEventLoop(client);
         this.callbacks = Callbacks.of(client);
         this.path = path;
-        this.watch = NodeWatch.follow(client, path, this::read, this::take);
     }
 
-    /** Follows the leader at a path until {@link #close}. */
+    /** Returns a view of the election at a path. Sends no request. */
     @CheckReturnValue
-    public static LeaderView open(BatonClient client, String path) {
+    public static LeaderView on(BatonClient client, String path) {
         return new LeaderView(client, RecipeUtils.path(path));
+    }
+
+    /**
+     * Follows the leader until {@link #close}. Returns at once. The first read or listener starts the view, too. A second
+     * call does nothing.
+     */
+    public LeaderView start() {
+        if (!started.getAndSet(true) && !closed) {
+            watch = NodeWatch.follow(client, path, this::read, this::take);
+            if (closed) {
+                watch.close();
+            }
+        }
+        return this;
     }
 
     /** Returns the leader that this view knows; empty if there is none, or if no server has answered yet. */
     public Optional<Participant> leader() {
+        start();
         return leader;
     }
 
@@ -61,6 +77,7 @@ public final class LeaderView implements AutoCloseable {
      * view can miss values that follow each other quickly. The listener must not block.
      */
     public ListenerRegistration addListener(Consumer<Optional<Participant>> listener) {
+        start();
         return callbacks.subscribe(listeners, listener);
     }
 

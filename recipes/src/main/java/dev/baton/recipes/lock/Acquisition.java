@@ -44,12 +44,12 @@ final class Acquisition<T> implements ContentionDriver.Listener {
     }
 
     /** Acquires a lock, and waits for it. */
-    static CompletableFuture<LockHandle> lock(SessionMonitor monitor, ContentionSpec spec, LockOptions options) {
+    static CompletableFuture<LockHandle> acquire(SessionMonitor monitor, ContentionSpec spec, LockOptions options) {
         return new Acquisition<LockHandle>(monitor.client(), spec, options, handle -> handle, null).start(monitor);
     }
 
-    /** Acquires a lock if it is free, as {@link #lock}. The timeout of {@code spec} limits the wait for a server. */
-    static CompletableFuture<Optional<LockHandle>> tryLock(
+    /** Acquires a lock if it is free, as {@link #acquire}. The timeout of {@code spec} limits the wait for a server. */
+    static CompletableFuture<Optional<LockHandle>> tryAcquire(
             SessionMonitor monitor, ContentionSpec spec, LockOptions options) {
         return new Acquisition<>(monitor.client(), spec, options, Optional::of, Optional.<LockHandle>empty())
                 .start(monitor);

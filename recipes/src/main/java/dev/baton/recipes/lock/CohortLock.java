@@ -88,7 +88,7 @@ public final class CohortLock implements FencedLock {
 
     @Override
     @CheckReturnValue
-    public CompletableFuture<LockHandle> lockAsync(Duration timeout) {
+    public CompletableFuture<LockHandle> acquireAsync(Duration timeout) {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("timeout is " + timeout + "; it must be positive");
         }
@@ -100,8 +100,8 @@ public final class CohortLock implements FencedLock {
     /** Acquires the lock if no member of this process and no other participant holds it or waits for it. */
     @Override
     @CheckReturnValue
-    public CompletableFuture<Optional<LockHandle>> tryLockAsync() {
-        return lock.tryLockAsync();
+    public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
+        return lock.tryAcquireAsync();
     }
 
     private void join(Member member, Duration timeout) {
@@ -163,7 +163,7 @@ public final class CohortLock implements FencedLock {
         @Override
         public void acquire(Member first) {
             CompletableFuture<LockHandle> next = CallbackFuture.sourceOf(
-                    RecipeUtils.futureOf(() -> first.lock().lockAsync(PROCESS_TIMEOUT)));
+                    RecipeUtils.futureOf(() -> first.lock().acquireAsync(PROCESS_TIMEOUT)));
             acquisition = next;
             next.whenComplete((handle, error) -> serial.execute(() -> acquired(handle, error)));
         }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * is lost or the client is closed. If it loses a znode before it has all its permits, it returns them and waits again,
  * behind the others.
  *
- * <p>All clients must use the same limit. {@link #open} keeps it in a znode, so that it can change.
+ * <p>All clients must use the same limit. {@link #on(BatonClient, String, String, int)} keeps it in a znode, so that it can change.
  *
  * <p>The znodes are those of Curator's {@code InterProcessSemaphoreV2}, so clients of both kinds share the permits.
  * Acquisitions wait in a queue at {@code <path>/locks}, which is a mutex. The first one creates an ephemeral znode
@@ -89,7 +89,7 @@ public final class DistributedSemaphore implements AutoCloseable {
     }
 
     /**
-     * Returns a semaphore whose limit is in a znode, and follows the limit until {@link #close}. The data are those of
+     * Returns a semaphore whose limit is in a znode. Sends no request, see {@link #start}. The data are those of
      * Curator's {@code SharedCount}: four bytes, the highest first.
      *
      * <p>A larger limit admits waiting acquisitions. A smaller limit takes no permits away, but the semaphore grants no
@@ -99,8 +99,8 @@ public final class DistributedSemaphore implements AutoCloseable {
      * @param maxPermits the limit while this znode does not exist
      */
     @CheckReturnValue
-    public static DistributedSemaphore open(BatonClient client, String path, String limitPath, int maxPermits) {
-        return open(client, path, limitPath, maxPermits, LockOptions.DEFAULT);
+    public static DistributedSemaphore on(BatonClient client, String path, String limitPath, int maxPermits) {
+        return on(client, path, limitPath, maxPermits, LockOptions.DEFAULT);
     }
 
     /**
@@ -108,13 +108,21 @@ public final class DistributedSemaphore implements AutoCloseable {
      * {@link #on(BatonClient, String, int, LockOptions)}.
      */
     @CheckReturnValue
-    public static DistributedSemaphore open(
+    public static DistributedSemaphore on(
             BatonClient client, String path, String limitPath, int maxPermits, LockOptions options) {
         LimitNode node = new LimitNode(ClientHooks.onEventLoop(client), RecipeUtils.path(limitPath), maxPermits);
-        DistributedSemaphore semaphore =
-                new DistributedSemaphore(client, RecipeUtils.path(path), maxPermits, node, options);
-        node.follow(semaphore.activeAcquisitions::ruleChanged);
-        return semaphore;
+        return new DistributedSemaphore(client, RecipeUtils.path(path), maxPermits, node, options);
+    }
+
+    /**
+     * Follows a shared limit until {@link #close}. Returns at once. The first acquisition or read of the limit starts to
+     * follow it, too. A second call does nothing, and a constant limit needs none.
+     */
+    public DistributedSemaphore start() {
+        if (limitNode != null) {
+            limitNode.follow(activeAcquisitions::ruleChanged);
+        }
+        return this;
     }
 
     /** Returns the path of the semaphore. */
@@ -127,6 +135,7 @@ public final class DistributedSemaphore implements AutoCloseable {
      * read it.
      */
     public int maxPermits() {
+        start();
         return limitNode == null ? maxPermits : limitNode.value();
     }
 
@@ -145,7 +154,7 @@ public final class DistributedSemaphore implements AutoCloseable {
     public CompletableFuture<Void> setMaxPermitsAsync(int newMax) {
         if (limitNode == null) {
             throw new IllegalStateException(
-                    "the limit of " + this + " is constant; use DistributedSemaphore.open to change it");
+                    "the limit of " + this + " is constant; give DistributedSemaphore.on the path of a limit to change it");
         }
         if (newMax < 0) {
             throw new IllegalArgumentException("maxPermits is " + newMax + "; it must not be negative");
@@ -356,6 +365,7 @@ public final class DistributedSemaphore implements AutoCloseable {
 
     /** Returns a future that completes when the limit is known, or when the client or the semaphore is closed. */
     CompletableFuture<Void> limitKnown() {
+        start();
         return limitNode == null ? CONSTANT : limitNode.known();
     }
 

@@ -16,10 +16,10 @@ import java.util.concurrent.CompletableFuture;
  * handle cannot release the lock, and cannot find out that the lock is lost:
  *
  * <pre>{@code
- * mutex.lock(timeout);                            // wrong: no code can release this lock
+ * mutex.acquire(timeout);                            // wrong: no code can release this lock
  * write();
  *
- * try (LockHandle lock = mutex.lock(timeout)) {   // right
+ * try (LockHandle lock = mutex.acquire(timeout)) {   // right
  *     write(lock.fencingToken());
  * }
  * }</pre>
@@ -35,13 +35,13 @@ public interface FencedLock {
      * Acquires the lock and waits for it if another participant holds it.
      *
      * @param timeout how long to wait at most, including the time without a connection; zero for the same
-     *     as {@link #tryLock()}
+     *     as {@link #tryAcquire()}
      * @return completes with the handle. Fails with {@link LockTimeoutException} if the time is up, or as the class
      *     describes. Cancel it to stop waiting. If you complete it yourself, for example with {@code orTimeout}, the
      *     client releases the lock
      */
     @CheckReturnValue
-    CompletableFuture<LockHandle> lockAsync(Duration timeout);
+    CompletableFuture<LockHandle> acquireAsync(Duration timeout);
 
     /**
      * Acquires the lock if no other participant holds it or waits for it.
@@ -50,18 +50,18 @@ public interface FencedLock {
      *     {@link LockTimeoutException} if no server answers within the timeout of the client, or as the class describes
      */
     @CheckReturnValue
-    CompletableFuture<Optional<LockHandle>> tryLockAsync();
+    CompletableFuture<Optional<LockHandle>> tryAcquireAsync();
 
     /**
      * Acquires the lock if that succeeds in time.
      *
      * @param timeout how long to wait at most, including the time without a connection; zero for the same
-     *     as {@link #tryLock()}
-     * @return completes with the handle, or with an empty result if the time is up; otherwise as {@link #lockAsync}
+     *     as {@link #tryAcquire()}
+     * @return completes with the handle, or with an empty result if the time is up; otherwise as {@link #acquireAsync}
      */
     @CheckReturnValue
-    default CompletableFuture<Optional<LockHandle>> tryLockAsync(Duration timeout) {
-        return timeout.isZero() ? tryLockAsync() : Acquisition.emptyAfterTimeout(lockAsync(timeout));
+    default CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Duration timeout) {
+        return timeout.isZero() ? tryAcquireAsync() : Acquisition.emptyAfterTimeout(acquireAsync(timeout));
     }
 
     /**
@@ -75,9 +75,9 @@ public interface FencedLock {
      * @throws InterruptedException if the thread is interrupted
      */
     @CheckReturnValue
-    default LockHandle lock(Duration timeout) throws InterruptedException {
+    default LockHandle acquire(Duration timeout) throws InterruptedException {
         QueueLock.checkBlockingCall(this);
-        return RecipeUtils.await(lockAsync(timeout), LockHandle::release);
+        return RecipeUtils.await(acquireAsync(timeout), LockHandle::release);
     }
 
     /**
@@ -90,28 +90,28 @@ public interface FencedLock {
      * @throws InterruptedException if the thread is interrupted
      */
     @CheckReturnValue
-    default Optional<LockHandle> tryLock() throws InterruptedException {
+    default Optional<LockHandle> tryAcquire() throws InterruptedException {
         QueueLock.checkBlockingCall(this);
-        return RecipeUtils.await(tryLockAsync(), handle -> handle.ifPresent(LockHandle::release));
+        return RecipeUtils.await(tryAcquireAsync(), handle -> handle.ifPresent(LockHandle::release));
     }
 
     /**
      * Acquires the lock if that succeeds in time.
      *
      * @param timeout how long to wait at most, including the time without a connection; zero for the same
-     *     as {@link #tryLock()}
+     *     as {@link #tryAcquire()}
      * @return the handle, or empty if the time is up
      * @throws IllegalStateException on the client's callback thread, which must not wait for the client
      * @throws BatonException as the class describes
      * @throws InterruptedException if the thread is interrupted
      */
     @CheckReturnValue
-    default Optional<LockHandle> tryLock(Duration timeout) throws InterruptedException {
+    default Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException {
         if (timeout.isZero()) {
-            return tryLock();
+            return tryAcquire();
         }
         try {
-            return Optional.of(lock(timeout));
+            return Optional.of(acquire(timeout));
         } catch (LockTimeoutException e) {
             return Optional.empty();
         }
@@ -128,7 +128,7 @@ public interface FencedLock {
      * @throws InterruptedException if another thread interrupts this one
      */
     default <T> T withLock(Duration timeout, LockedTask<T> task) throws InterruptedException {
-        try (LockHandle handle = lock(timeout)) {
+        try (LockHandle handle = acquire(timeout)) {
             return handle.run(task);
         }
     }

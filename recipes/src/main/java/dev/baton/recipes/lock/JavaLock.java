@@ -81,18 +81,18 @@ public final class JavaLock implements Lock {
     /** Acquires the lock if it is free. Waits for the replies of the server, also if the thread is interrupted. */
     @Override
     public boolean tryLock() {
-        return acquireUninterruptibly(lock::tryLock);
+        return acquireUninterruptibly(lock::tryAcquire);
     }
 
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
         long nanos = unit.toNanos(time);
-        return acquire(() -> lock.tryLock(Duration.ofNanos(Math.max(0, nanos))));
+        return acquire(() -> lock.tryAcquire(Duration.ofNanos(Math.max(0, nanos))));
     }
 
     private Optional<LockHandle> waitForLock() throws InterruptedException {
         while (true) {
-            Optional<LockHandle> acquired = lock.tryLock(ATTEMPT_TIMEOUT);
+            Optional<LockHandle> acquired = lock.tryAcquire(ATTEMPT_TIMEOUT);
             if (acquired.isPresent()) {
                 return acquired;
             }

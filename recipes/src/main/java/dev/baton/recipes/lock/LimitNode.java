@@ -8,6 +8,7 @@ import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
 /**
@@ -22,6 +23,7 @@ final class LimitNode {
     private final String path;
     private final int initially;
     private final CompletableFuture<Void> known = new CompletableFuture<>();
+    private final AtomicBoolean started = new AtomicBoolean();
 
     private volatile int value;
     private volatile boolean seen;
@@ -58,10 +60,15 @@ final class LimitNode {
         return known;
     }
 
-    /** Follows the znode until the client or this object is closed. */
+    /** Follows the znode until the client or this object is closed. A second call does nothing. */
     void follow(Runnable onChange) {
-        changed = onChange;
-        watch = NodeWatch.start(client, path, this::take, () -> known.complete(null));
+        if (!started.getAndSet(true) && !closed) {
+            changed = onChange;
+            watch = NodeWatch.start(client, path, this::take, () -> known.complete(null));
+            if (closed) {
+                watch.close();
+            }
+        }
     }
 
     /** Stops following the znode. */

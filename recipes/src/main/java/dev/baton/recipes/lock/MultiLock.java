@@ -76,11 +76,11 @@ public final class MultiLock implements FencedLock {
      */
     @Override
     @CheckReturnValue
-    public CompletableFuture<LockHandle> lockAsync(Duration timeout) {
+    public CompletableFuture<LockHandle> acquireAsync(Duration timeout) {
         long deadline = System.nanoTime() + RecipeTimer.boundedNanos(timeout);
         Step step = lock -> {
             CompletableFuture<LockHandle> one = CallbackFuture.sourceOf(
-                    lock.lockAsync(Duration.ofNanos(Math.max(1, deadline - System.nanoTime()))));
+                    lock.acquireAsync(Duration.ofNanos(Math.max(1, deadline - System.nanoTime()))));
             return new Pending(one, one.thenApply(Optional::of));
         };
         return QueueLock.callbacksOf(this)
@@ -92,9 +92,9 @@ public final class MultiLock implements FencedLock {
 
     @Override
     @CheckReturnValue
-    public CompletableFuture<Optional<LockHandle>> tryLockAsync() {
+    public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
         Step step = lock -> {
-            CompletableFuture<Optional<LockHandle>> one = CallbackFuture.sourceOf(lock.tryLockAsync());
+            CompletableFuture<Optional<LockHandle>> one = CallbackFuture.sourceOf(lock.tryAcquireAsync());
             return new Pending(one, one);
         };
         return QueueLock.callbacksOf(this)

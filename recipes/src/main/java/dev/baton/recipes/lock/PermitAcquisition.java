@@ -80,10 +80,10 @@ final class PermitAcquisition {
     private void joinQueue(Duration time) {
         FencedLock mutex = semaphore.queueFor(owner);
         if (waits) {
-            CompletableFuture<LockHandle> queue = RecipeUtils.futureOf(() -> mutex.lockAsync(time));
+            CompletableFuture<LockHandle> queue = RecipeUtils.futureOf(() -> mutex.acquireAsync(time));
             await(queue, queue.thenApply(Optional::of));
         } else {
-            CompletableFuture<Optional<LockHandle>> queue = RecipeUtils.futureOf(mutex::tryLockAsync);
+            CompletableFuture<Optional<LockHandle>> queue = RecipeUtils.futureOf(mutex::tryAcquireAsync);
             await(queue, queue);
         }
     }

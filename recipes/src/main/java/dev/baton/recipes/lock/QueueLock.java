@@ -41,16 +41,16 @@ sealed class QueueLock implements FencedLock permits Mutex {
 
     @Override
     @CheckReturnValue
-    public CompletableFuture<LockHandle> lockAsync(Duration timeout) {
+    public CompletableFuture<LockHandle> acquireAsync(Duration timeout) {
         return monitor.callbacks().result(contend(() -> spec(true, timeout)), LockHandle::release);
     }
 
     @Override
     @CheckReturnValue
-    public CompletableFuture<Optional<LockHandle>> tryLockAsync() {
+    public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
         LockListener listener = options.listener();
         Supplier<CompletableFuture<Optional<LockHandle>>> attempt =
-                () -> Acquisition.tryLock(monitor, spec(false, monitor.client().operationTimeout()), options);
+                () -> Acquisition.tryAcquire(monitor, spec(false, monitor.client().operationTimeout()), options);
         return monitor.callbacks()
                 .result(
                         listener == null
@@ -62,7 +62,7 @@ sealed class QueueLock implements FencedLock permits Mutex {
     /** Starts an acquisition, and reports it to the listener of the options. The result needs no callback thread. */
     CompletableFuture<LockHandle> contend(Supplier<ContentionSpec> spec) {
         LockListener listener = options.listener();
-        Supplier<CompletableFuture<LockHandle>> attempt = () -> Acquisition.lock(monitor, spec.get(), options);
+        Supplier<CompletableFuture<LockHandle>> attempt = () -> Acquisition.acquire(monitor, spec.get(), options);
         return listener == null
                 ? attempt.get()
                 : AcquisitionReporter.waiting(monitor.callbacks(), path, listener, attempt);

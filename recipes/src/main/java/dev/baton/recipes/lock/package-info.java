@@ -4,7 +4,7 @@
  *
  * <pre>{@code
  * Mutex mutex = Mutex.on(client, "/locks/ledger");
- * try (LockHandle lock = mutex.lock(Duration.ofSeconds(10))) {
+ * try (LockHandle lock = mutex.acquire(Duration.ofSeconds(10))) {
  *     ledger.write(lock.fencingToken(), entry);   // the ledger rejects tokens of earlier holders
  * }
  * }</pre>

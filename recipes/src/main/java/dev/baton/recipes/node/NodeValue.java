@@ -11,16 +11,20 @@ import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 
 /**
- * A typed value in one znode, which all clients can read, change and observe. Thread-safe. It needs no closing.
+ * A typed value in one znode, which all clients can read, change and observe. Thread-safe.
+ * It needs closing only if it follows the znode: after {@link #start}, {@link #cached} or {@link #addListener}.
  *
  * <pre>{@code
- * NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.UTF_8);
+ * NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.utf8());
  * banner.set("closed today");
  * banner.addListener(text -> show(text.orElse("")));
  * }</pre>
@@ -46,11 +50,15 @@ import org.slf4j.Logger;
  *
  * @param <T> the type of the value
  */
-public final class NodeValue<T> {
+public final class NodeValue<T> implements AutoCloseable {
     private static final Logger LOG = SafeLogger.of(NodeValue.class);
 
     private final BatchedNodeUpdater updater;
     private final DataCodec<T> codec;
+    private final Set<ListenerRegistration> registrations = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean started = new AtomicBoolean();
+    private volatile Optional<T> cached = Optional.empty();
+    private volatile boolean closed;
 
     /**
      * A value as the client read it, for {@link #compareAndSet}.
@@ -73,6 +81,23 @@ public final class NodeValue<T> {
     /** Returns the path of the znode. */
     public String path() {
         return updater.path();
+    }
+
+    /** Follows the znode for {@link #cached()} until {@link #close}. Returns at once. A second call does nothing. */
+    public NodeValue<T> start() {
+        if (!started.get() && !started.getAndSet(true)) {
+            addListener(value -> cached = value);
+        }
+        return this;
+    }
+
+    /**
+     * Returns the last value that the client has seen, however old, without a request. The first call does the same as
+     * {@link #start}. The result is empty before the first reply, and while the znode does not exist.
+     */
+    public Optional<T> cached() {
+        start();
+        return cached;
     }
 
     /** Reads the value. The result includes every change that any client has completed before this call. */
@@ -173,7 +198,8 @@ public final class NodeValue<T> {
     }
 
     /**
-     * Calls a listener with the current value first, and then after each change, until the registration is closed.
+     * Calls a listener with the current value first, and then after each change, until you close the registration or
+     * this object. It needs no {@link #start}.
      *
      * <p>The value is empty while the znode does not exist. The client combines changes that follow each other quickly:
      * the listener gets the newest value, and never an older one after a newer one. After a reconnection it gets the
@@ -183,10 +209,27 @@ public final class NodeValue<T> {
      * @param listener the client calls it on its callback thread, once at a time. The client logs what it throws
      */
     public ListenerRegistration addListener(Consumer<Optional<T>> listener) {
-        return updater.callbacks()
+        ListenerRegistration registration = updater.callbacks()
                 .<NodeSnapshot>subscribe(
                         forwarder -> NodeWatch.start(updater.client(), updater.path(), forwarder),
                         snapshot -> tell(listener, snapshot));
+        registrations.add(registration);
+        if (closed) {
+            close();
+        }
+        return () -> remove(registration);
+    }
+
+    /** Stops following the znode, and removes all listeners. Reads and changes remain possible. */
+    @Override
+    public void close() {
+        closed = true;
+        registrations.forEach(this::remove);
+    }
+
+    private void remove(ListenerRegistration registration) {
+        registrations.remove(registration);
+        registration.close();
     }
 
     private void tell(Consumer<Optional<T>> listener, NodeSnapshot snapshot) {

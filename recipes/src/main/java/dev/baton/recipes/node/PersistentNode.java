@@ -25,7 +25,7 @@ import org.slf4j.Logger;
  * An ephemeral znode that the client keeps until you close this object, also across sessions. Thread-safe.
  *
  * <pre>{@code
- * PersistentNode address = PersistentNode.open(client, "/gateways/eu-1", bytes);
+ * PersistentNode address = PersistentNode.on(client, "/gateways/eu-1", bytes).start();
  * address.awaitCreated(Duration.ofSeconds(10));
  * }</pre>
  *
@@ -60,10 +60,10 @@ public final class PersistentNode implements AutoCloseable {
     private long reportedToken;
     private boolean ended;
 
-    private PersistentNode(BatonClient client, String path, Function<MaintainedNode.Listener, MaintainedNode> start) {
+    private PersistentNode(BatonClient client, String path, Function<MaintainedNode.Listener, MaintainedNode> factory) {
         this.client = ClientHooks.onEventLoop(client);
         this.callbacks = Callbacks.of(client);
-        this.node = start.apply(new MaintainedNode.Listener() {
+        this.node = factory.apply(new MaintainedNode.Listener() {
             @Override
             public void present(long czxid) {
                 serial.execute(() -> onPresent(czxid));
@@ -79,32 +79,30 @@ public final class PersistentNode implements AutoCloseable {
         });
     }
 
-    /**
-     * Creates a znode at a path, and its parents, and keeps it. Returns at once; the client works in the background.
-     */
+    /** Returns the znode at a path. Sends no request: {@link #start} creates it. */
     @CheckReturnValue
-    public static PersistentNode open(BatonClient client, String path, byte[] data) {
+    public static PersistentNode on(BatonClient client, String path, byte[] data) {
         byte[] own = data.clone();
         return new PersistentNode(
-                client, RecipeUtils.path(path), listener -> MaintainedNode.start(client, path, own, false, listener));
+                client, RecipeUtils.path(path), listener -> MaintainedNode.ephemeral(client, path, own, false, listener));
     }
 
     /**
-     * Does the same as {@link #open} with a unique name, so that many processes can use the same path. If the path ends
+     * Does the same as {@link #on} with a unique name, so that many processes can use the same path. If the path ends
      * in {@code name}, the znode is {@code _c_<uuid>-name<number>}, with a number from the server. After a loss or a
      * deletion, the new znode has the same name.
      */
     @CheckReturnValue
-    public static PersistentNode openSequential(BatonClient client, String path, byte[] data) {
+    public static PersistentNode sequential(BatonClient client, String path, byte[] data) {
         byte[] own = data.clone();
         return new PersistentNode(
                 client,
                 RecipeUtils.path(path),
-                listener -> MaintainedNode.startSequential(client, path, own, listener));
+                listener -> MaintainedNode.sequential(client, path, own, listener));
     }
 
     /**
-     * Keeps a znode that survives the end of this process for a time. The znode is not ephemeral but has a time to
+     * Returns a znode that survives the end of this process for a time. The znode is not ephemeral but has a time to
      * live, which the client renews twice as often as necessary. So other clients do not notice a quick restart. If the
      * server does not support such znodes, {@link #created()} fails with {@link UnimplementedException}.
      *
@@ -116,13 +114,22 @@ public final class PersistentNode implements AutoCloseable {
      * </ul>
      */
     @CheckReturnValue
-    public static PersistentNode openWithTtl(BatonClient client, String path, byte[] data, Duration ttl) {
+    public static PersistentNode withTtl(BatonClient client, String path, byte[] data, Duration ttl) {
         var unused = CreateOptions.of(CreateMode.PERSISTENT_WITH_TTL).withTtl(ttl); // rejects invalid times
         byte[] own = data.clone();
         return new PersistentNode(
                 client,
                 RecipeUtils.path(path),
-                listener -> MaintainedNode.startWithTtl(client, path, own, ttl, listener));
+                listener -> MaintainedNode.withTtl(client, path, own, ttl, listener));
+    }
+
+    /**
+     * Creates the znode and its parents in the background, and keeps it until {@link #close}. Returns at once. A wait for
+     * the znode or a change of its data starts it, too. A second call does nothing.
+     */
+    public PersistentNode start() {
+        node.start();
+        return this;
     }
 
     /**
@@ -131,7 +138,7 @@ public final class PersistentNode implements AutoCloseable {
      */
     @CheckReturnValue
     public CompletableFuture<Void> created() {
-        return callbacks.result(node.established());
+        return callbacks.result(node.start().established());
     }
 
     /**
@@ -177,7 +184,7 @@ public final class PersistentNode implements AutoCloseable {
      */
     @CheckReturnValue
     public CompletableFuture<Void> setDataAsync(byte[] data) {
-        return callbacks.result(node.updateAsync(data.clone()));
+        return callbacks.result(node.start().updateAsync(data.clone()));
     }
 
     /**

@@ -222,8 +222,8 @@ final class QueueReader {
     private void listenToStates() {
         if (states == null) {
             states = ClientHooks.addListener(client, change -> {
-                if (change.current() == ConnectionState.CONNECTED
-                        || change.current().isFinal()) {
+                if (change.state() == ConnectionState.CONNECTED
+                        || change.state().isFinal()) {
                     refresh();
                 }
             });

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
  * use a {@link WorkQueue} where that matters.
  *
  * <pre>{@code
- * SimpleQueue<String> queue = SimpleQueue.on(client, "/queues/mails", DataCodec.UTF_8);
+ * SimpleQueue<String> queue = SimpleQueue.on(client, "/queues/mails", DataCodec.utf8());
  * queue.put(mail);
  * String next = queue.take(Duration.ofSeconds(10));
  * }</pre>

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * A queue that keeps each item until a consumer has processed it. Thread-safe.
  *
  * <pre>{@code
- * WorkQueue<String> mails = WorkQueue.on(client, "/queues/mails", DataCodec.UTF_8);
+ * WorkQueue<String> mails = WorkQueue.on(client, "/queues/mails", DataCodec.utf8());
  * mails.put(mail);
  * try (WorkQueueConsumer consumer = mails.consume(4, item -> send(item.value()))) {
  *     awaitShutdown();

@@ -156,7 +156,7 @@ public final class ScheduledJob implements AutoCloseable {
 
         @Override
         public void tryLock() {
-            mutex.tryLockAsync()
+            mutex.tryAcquireAsync()
                     .whenComplete((taken, error) -> serial.execute(() -> {
                         if (error != null) {
                             LOG.debug("the lock of a job was not taken path={}", path, error);

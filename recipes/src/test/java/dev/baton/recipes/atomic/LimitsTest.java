@@ -59,7 +59,7 @@ class LimitsTest {
 
     @Test
     void aCallOfANodeValueEndsInTime() {
-        NodeValue<String> value = NodeValue.on(client.withTimeout(BRIEF), "/v", DataCodec.UTF_8);
+        NodeValue<String> value = NodeValue.on(client.withTimeout(BRIEF), "/v", DataCodec.utf8());
         CompletableFuture<?> first = value.setAsync("");
         assertLate(value.setAsync(""));
         assertLate(first);

@@ -16,7 +16,7 @@ class ConfigTypeTest {
     }
 
     /** A type whose values are the JSON text. */
-    private static final ConfigType<String> TEXT = ConfigType.of(DataCodec.UTF_8);
+    private static final ConfigType<String> TEXT = ConfigType.of(DataCodec.utf8());
 
     @Test
     void membersBecomeKeysAndKeysBecomeMembers() {

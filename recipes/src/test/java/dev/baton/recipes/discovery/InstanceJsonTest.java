@@ -34,7 +34,7 @@ class InstanceJsonTest {
         ServiceInstance read = InstanceJson.read(InstanceJson.write(plain.withPayload(8, cores)));
         assertThat(read.payload()).isEqualTo("{\"cores\":8}");
         assertThat(read.payload(cores)).contains(8);
-        assertThatThrownBy(() -> InstanceJson.write(plain.withPayload("no JSON", DataCodec.UTF_8)))
+        assertThatThrownBy(() -> InstanceJson.write(plain.withPayload("no JSON", DataCodec.utf8())))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -57,7 +57,7 @@ class ServiceRegistrationTest {
     void aCallBeforeTheFirstReadSaysToWaitForTheView() {
         try (BatonClient client = BatonClient.connect(NO_SERVER);
                 ServiceView view = ServiceDiscovery.on(client, "/services").view("s")) {
-            LoadBalancer balancer = LoadBalancer.of(view, LoadBalancingPolicy.random(), OutlierOptions.DEFAULT);
+            LoadBalancer balancer = view.loadBalancer(LoadBalancingPolicy.random(), OutlierOptions.DEFAULT);
             assertThatThrownBy(() -> balancer.call(ServiceInstance::id))
                     .isInstanceOf(NoInstanceException.class)
                     .hasMessageContaining("call awaitReady before the first call");

@@ -25,14 +25,14 @@ class CohortLockTest {
         }
 
         @Override
-        public CompletableFuture<LockHandle> lockAsync(Duration timeout) {
+        public CompletableFuture<LockHandle> acquireAsync(Duration timeout) {
             asked.add(timeout);
             whenAsked.run();
             return acquisition;
         }
 
         @Override
-        public CompletableFuture<Optional<LockHandle>> tryLockAsync() {
+        public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
             throw new UnsupportedOperationException();
         }
     };
@@ -40,7 +40,7 @@ class CohortLockTest {
     /** Without a limit for the timer such a member would never enter the queue. */
     @Test
     void aMemberWithoutATimeoutEntersTheQueue() {
-        CompletableFuture<LockHandle> patient = CohortLock.of(noted, 1).lockAsync(Duration.ofSeconds(Long.MAX_VALUE));
+        CompletableFuture<LockHandle> patient = CohortLock.of(noted, 1).acquireAsync(Duration.ofSeconds(Long.MAX_VALUE));
         assertThat(asked).hasSize(1);
         acquisition.completeExceptionally(new IllegalStateException("on purpose"));
         assertThat(patient).failsWithin(Duration.ofSeconds(60));
@@ -54,7 +54,7 @@ class CohortLockTest {
             throw new IllegalStateException("on purpose");
         };
         for (int round = 1; round <= 2; round++) {
-            assertThat(cohort.lockAsync(Duration.ofHours(1)))
+            assertThat(cohort.acquireAsync(Duration.ofHours(1)))
                     .failsWithin(Duration.ofSeconds(60))
                     .withThrowableThat()
                     .withMessageContaining("on purpose");
@@ -72,9 +72,9 @@ class CohortLockTest {
         });
         try (SilentServer silent = new SilentServer()) {
             CohortLock cohort = CohortLock.of(Mutex.on(silent.client(), "/lock", options), 1);
-            cohort.lockAsync(Duration.ofHours(1));
+            cohort.acquireAsync(Duration.ofHours(1));
             String other = CompletableFuture.supplyAsync(() -> {
-                        cohort.lockAsync(Duration.ofHours(1));
+                        cohort.acquireAsync(Duration.ofHours(1));
                         return Thread.currentThread().getName();
                     })
                     .join();

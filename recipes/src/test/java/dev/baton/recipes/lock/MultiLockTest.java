@@ -36,13 +36,13 @@ class MultiLockTest {
         }
 
         @Override
-        public CompletableFuture<LockHandle> lockAsync(Duration timeout) {
+        public CompletableFuture<LockHandle> acquireAsync(Duration timeout) {
             asked.add(path);
             return acquisition;
         }
 
         @Override
-        public CompletableFuture<Optional<LockHandle>> tryLockAsync() {
+        public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
             asked.add(path);
             throw new IllegalStateException("on purpose");
         }
@@ -72,7 +72,7 @@ class MultiLockTest {
     void locksAreAcquiredOneAfterTheOther() {
         Noted first = new Noted("/a");
         CompletableFuture<LockHandle> both =
-                MultiLock.of(List.of(new Noted("/b"), first)).lockAsync(LIMIT);
+                MultiLock.of(List.of(new Noted("/b"), first)).acquireAsync(LIMIT);
         assertThat(asked).containsExactly("/a");
         both.cancel(false);
         assertThat(first.acquisition).isCancelled();
@@ -81,7 +81,7 @@ class MultiLockTest {
     @Test
     void aLockThatThrowsFailsTheAcquisition() {
         CompletableFuture<Optional<LockHandle>> both =
-                MultiLock.of(List.of(new Noted("/b"), new Noted("/a"))).tryLockAsync();
+                MultiLock.of(List.of(new Noted("/b"), new Noted("/a"))).tryAcquireAsync();
         assertThat(both).isCompletedExceptionally();
         assertThatThrownBy(both::get)
                 .isInstanceOf(ExecutionException.class)
@@ -103,7 +103,7 @@ class MultiLockTest {
             FencedLock third =
                     DistributedReadWriteLock.on(silent.client(), "/c", options).readLock();
             CompletableFuture<LockHandle> all =
-                    MultiLock.of(List.of(first, second, third)).lockAsync(LIMIT);
+                    MultiLock.of(List.of(first, second, third)).acquireAsync(LIMIT);
             LockHandle handle = mock(NodeHandle.class);
             when(handle.lost()).thenReturn(new CompletableFuture<>());
             CompletableFuture.runAsync(() -> first.acquisition.complete(handle)).join();

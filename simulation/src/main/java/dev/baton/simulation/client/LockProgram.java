@@ -75,7 +75,7 @@ public final class LockProgram implements Program {
     public void onState(ConnectionStateChange change) {
         boolean toldLater = stepping;
         tell(
-                switch (change.current()) {
+                switch (change.state()) {
                     case CONNECTED -> participant -> participant.sessionUp(change.newSessionId());
                     case CONNECTING, SUSPENDED, READ_ONLY -> ContentionMachine::sessionDown;
                     case LOST -> participant -> participant.sessionLost(change.oldSessionId());
@@ -83,7 +83,7 @@ public final class LockProgram implements Program {
                 });
         ViolationError.unless(
                 toldLater
-                        || change.current() != ConnectionState.LOST
+                        || change.state() != ConnectionState.LOST
                         || hold == Hold.NONE
                         || owner != change.oldSessionId(),
                 "G16",

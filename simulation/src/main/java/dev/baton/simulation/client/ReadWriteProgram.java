@@ -64,8 +64,8 @@ public final class ReadWriteProgram implements Program {
     @Override
     public void onState(ConnectionStateChange change) {
         watches.onState(change);
-        over |= change.current().isFinal();
-        if (change.current() == ConnectionState.LOST) {
+        over |= change.state().isFinal();
+        if (change.state() == ConnectionState.LOST) {
             knownVersion = ANY_VERSION;
         }
     }

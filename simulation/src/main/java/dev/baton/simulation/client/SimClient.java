@@ -500,7 +500,7 @@ public final class SimClient implements Host, Receiver {
         loop.offer(() -> loopListener.accept(change));
         Consumer<ConnectionStateChange> listener = states;
         callbacks.offer(() -> listener.accept(change));
-        if (change.current() == ConnectionState.CLOSED) {
+        if (change.state() == ConnectionState.CLOSED) {
             program = null;
             if (reopenNanos != NEVER) {
                 int mine = incarnation;

@@ -104,17 +104,17 @@ final class WatchChecker {
     }
 
     void onState(ConnectionStateChange change) {
-        if (change.current() == ConnectionState.LOST || change.current() == ConnectionState.CLOSED) {
+        if (change.state() == ConnectionState.LOST || change.state() == ConnectionState.CLOSED) {
             oneShots.clear();
             lasting.clear();
-        } else if (change.current() == ConnectionState.SUSPENDED) {
+        } else if (change.state() == ConnectionState.SUSPENDED) {
             oneShots.forEach(watch -> {
                 watch.connectionLost = true;
                 watch.away = true;
             });
             lasting.forEach(watch -> watch.completeUpTo = Lasting.UNKNOWN);
         }
-        reconnected = change.current() == ConnectionState.CONNECTED;
+        reconnected = change.state() == ConnectionState.CONNECTED;
     }
 
     private void fired(OneShot watch, WatchedEvent event) {

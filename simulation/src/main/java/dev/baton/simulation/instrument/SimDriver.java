@@ -101,7 +101,7 @@ public final class SimDriver {
     private void told(ConnectionStateChange change) {
         last = change;
         tell(change, applicationListeners);
-        if (change.current() == ConnectionState.CLOSED) {
+        if (change.state() == ConnectionState.CLOSED) {
             closed.complete(null);
         }
     }
@@ -149,7 +149,7 @@ public final class SimDriver {
             ConnectionStateChange now = last;
             tell(
                     new ConnectionStateChange(
-                            now.current(), now.current(), now.reason(), now.detail(), 0, now.newSessionId()),
+                            now.state(), now.state(), now.reason(), now.detail(), 0, now.newSessionId()),
                     List.of(entry));
             applicationListeners.add(entry);
         });

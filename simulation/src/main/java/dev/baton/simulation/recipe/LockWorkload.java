@@ -99,12 +99,12 @@ final class LockWorkload extends RecipeProgram {
     private void contend(FencedLock lock, List<String> names, int weight) {
         long since = recipeWorkloads.context.now();
         if (random.oneIn(5)) {
-            CompletableFuture<Optional<LockHandle>> attempt = lock.tryLockAsync();
+            CompletableFuture<Optional<LockHandle>> attempt = lock.tryAcquireAsync();
             CallbackFuture.sourceOf(attempt).thenAccept(found -> found.ifPresent(this::checkHandOver));
             track(attempt, found -> found.ifPresent(handle -> held(handle, names, weight, since)));
             return;
         }
-        CompletableFuture<LockHandle> call = lock.lockAsync(patience());
+        CompletableFuture<LockHandle> call = lock.acquireAsync(patience());
         CallbackFuture.sourceOf(call).thenAccept(this::checkHandOver);
         track(call, handle -> held(handle, names, weight, since), error -> {
             if (error instanceof LockTimeoutException) {

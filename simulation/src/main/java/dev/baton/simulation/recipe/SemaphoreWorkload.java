@@ -39,7 +39,7 @@ final class SemaphoreWorkload extends RecipeProgram {
         int most = holderChecker.capacity();
         begunZxid = recipeWorkloads.historyChecker.lastZxid();
         semaphore = sharedLimitHistory != null
-                ? DistributedSemaphore.open(client(), root + "/a", root + "/limit", most)
+                ? DistributedSemaphore.on(client(), root + "/a", root + "/limit", most).start()
                 : DistributedSemaphore.on(client(), root + "/a", most);
     }
 

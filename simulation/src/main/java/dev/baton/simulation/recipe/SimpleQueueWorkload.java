@@ -26,7 +26,7 @@ final class SimpleQueueWorkload extends RecipeProgram {
 
     @Override
     void ready() {
-        queue = SimpleQueue.on(client(), root, DataCodec.BYTES);
+        queue = SimpleQueue.on(client(), root, DataCodec.bytes());
     }
 
     @Override

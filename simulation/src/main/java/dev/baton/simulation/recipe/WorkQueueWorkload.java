@@ -39,7 +39,7 @@ final class WorkQueueWorkload extends RecipeProgram {
     void ready() {
         QueueOrder<byte[]> order =
                 hasDueTimes ? QueueOrder.delay(this::dueTime) : QueueOrder.priority(item -> random.nextInt(3));
-        queue = WorkQueue.on(client(), root, DataCodec.BYTES, order);
+        queue = WorkQueue.on(client(), root, DataCodec.bytes(), order);
     }
 
     @Override

@@ -35,7 +35,7 @@ public final class Examples {
                 int number = i;
                 all.add(threads.submit(() -> {
                     for (int turn = 0; turn < 4; turn++) {
-                        try (LockHandle held = Mutex.on(client, "/lock").lock(LIMIT)) {
+                        try (LockHandle held = Mutex.on(client, "/lock").acquire(LIMIT)) {
                             turns.add(number);
                         }
                     }
@@ -85,7 +85,7 @@ public final class Examples {
         try (BatonClient client = client()) {
             client.syncAsync("/").get();
             long session = client.sessionId();
-            client.addListener(change -> states.add(change.current()));
+            client.addConnectionStateListener(change -> states.add(change.state()));
             new CountDownLatch(1).await(2, TimeUnit.MINUTES);
             client.syncAsync("/").get();
             if (client.sessionId() != session) {

@@ -90,7 +90,7 @@ final class RecipeWorkload {
     }
 
     private boolean changeUnderLock(BatonClient client) throws InterruptedException {
-        try (LockHandle lock = Mutex.on(client, "/workload/lock").lock(CALL_LIMIT)) {
+        try (LockHandle lock = Mutex.on(client, "/workload/lock").acquire(CALL_LIMIT)) {
             history.change("resource", lock.fencingToken(), () -> acceptChange(lock.fencingToken()));
             return true;
         } catch (BatonException | StaleTokenException e) {
@@ -127,7 +127,7 @@ final class RecipeWorkload {
             return true;
         }
         try {
-            SimpleQueue.on(client, "/workload/queue", DataCodec.BYTES).put(item.getBytes(StandardCharsets.UTF_8));
+            SimpleQueue.on(client, "/workload/queue", DataCodec.bytes()).put(item.getBytes(StandardCharsets.UTF_8));
             queued.add(item);
             return true;
         } catch (BatonException e) {
@@ -181,7 +181,7 @@ final class RecipeWorkload {
         long count = DistributedCounter.on(client, "/workload/counter").get();
         assertThat(count).isBetween(added.get(), added.get() + perhapsAdded.get());
         List<String> taken = new ArrayList<>();
-        SimpleQueue<byte[]> queue = SimpleQueue.on(client, "/workload/queue", DataCodec.BYTES);
+        SimpleQueue<byte[]> queue = SimpleQueue.on(client, "/workload/queue", DataCodec.bytes());
         for (Optional<byte[]> item = queue.poll(); item.isPresent(); item = queue.poll()) {
             taken.add(new String(item.get(), StandardCharsets.UTF_8));
         }

@@ -16,9 +16,9 @@ class LedgerLockTest {
     @Test
     void aLostSessionFreesTheLock(BatonClient first, BatonClient second, TestEnsemble servers)
             throws InterruptedException {
-        LockHandle lost = Mutex.on(first, "/locks/ledger").lock(Duration.ofSeconds(30));
+        LockHandle lost = Mutex.on(first, "/locks/ledger").acquire(Duration.ofSeconds(30));
         servers.expireSession(first);
-        LockHandle next = Mutex.on(second, "/locks/ledger").lock(Duration.ofSeconds(30));
+        LockHandle next = Mutex.on(second, "/locks/ledger").acquire(Duration.ofSeconds(30));
         assertTrue(next.fencingToken() > lost.fencingToken());
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class LockFailoverTest {
     @Test
     void theLockIsHeldAgainAfterTheFailover(BatonClient client, TestEnsemble servers) throws InterruptedException {
-        LockHandle lock = Mutex.on(client, "/locks/ledger").lock(Duration.ofSeconds(30));
+        LockHandle lock = Mutex.on(client, "/locks/ledger").acquire(Duration.ofSeconds(30));
         servers.leader().kill();
         servers.awaitServing(); // the others have a new leader
         await().atMost(Duration.ofSeconds(30)).until(lock::isHeld); // the client has reconnected and checked the lock

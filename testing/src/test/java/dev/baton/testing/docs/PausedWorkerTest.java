@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 class PausedWorkerTest {
     @Test
     void aPausedWorkerLosesItsLock(BatonClient first, BatonClient second) throws InterruptedException {
-        LockHandle lost = Mutex.on(first, "/locks/ledger").lock(Duration.ofSeconds(30));
+        LockHandle lost = Mutex.on(first, "/locks/ledger").acquire(Duration.ofSeconds(30));
         try (ClientPause pause = ClientPause.of(first)) {
             // The session of the first client expires, and the client does not know it yet.
-            LockHandle next = Mutex.on(second, "/locks/ledger").lock(Duration.ofSeconds(30));
+            LockHandle next = Mutex.on(second, "/locks/ledger").acquire(Duration.ofSeconds(30));
             assertThat(next.fencingToken()).isGreaterThan(lost.fencingToken());
         }
     }

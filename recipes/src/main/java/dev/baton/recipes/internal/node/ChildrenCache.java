@@ -175,7 +175,7 @@ public final class ChildrenCache implements AutoCloseable {
         if (closed) {
             return;
         }
-        switch (change.current()) {
+        switch (change.state()) {
             case CONNECTED -> sessionUp(change.newSessionId());
             case CONNECTING, SUSPENDED, READ_ONLY, LOST -> sessionDown();
             case AUTH_FAILED, CLOSED -> end();

@@ -52,6 +52,7 @@ public final class MaintainedNode {
     private static final int REFRESHES_WITHIN_TTL = 2;
 
     private final BatonClient client;
+    private final @Nullable Duration ttl;
     private final Listener listener;
     private final SerialExecutor serial = new SerialExecutor();
     private final CompletableFuture<Void> established = new CompletableFuture<>();
@@ -101,34 +102,39 @@ public final class MaintainedNode {
             BatonClient client,
             String path,
             byte[] data,
+            @Nullable Duration ttl,
             Listener listener,
             Function<NodeCommands, NodeEvents> machine) {
         this.client = ClientHooks.onEventLoop(client);
         this.path = path;
         this.desired = data;
+        this.ttl = ttl;
         this.listener = listener;
         this.machine = machine.apply(new Commands());
     }
 
     /**
-     * Starts to keep an ephemeral znode.
+     * Returns an ephemeral znode, which the client keeps after {@link #start}.
      *
      * @param takesOver as in {@link EphemeralNodeMachine}
      */
-    public static MaintainedNode start(
+    public static MaintainedNode ephemeral(
             BatonClient client, String path, byte[] data, boolean takesOver, Listener listener) {
-        return start(client, path, data, listener, out -> new EphemeralNodeMachine(out, path, data, takesOver, false));
+        return new MaintainedNode(
+                client, path, data, null, listener, out -> new EphemeralNodeMachine(out, path, data, takesOver, false));
     }
 
     /** Does the same for a znode that probably exists for a short time only, and that no other client creates. */
-    public static MaintainedNode startBrief(BatonClient client, String path, byte[] data, Listener listener) {
-        return start(client, path, data, listener, out -> new EphemeralNodeMachine(out, path, data, false, true));
+    public static MaintainedNode brief(BatonClient client, String path, byte[] data, Listener listener) {
+        return new MaintainedNode(
+                client, path, data, null, listener, out -> new EphemeralNodeMachine(out, path, data, false, true));
     }
 
     /** Does the same for a znode whose name ends in a number from the server. */
-    public static MaintainedNode startSequential(BatonClient client, String path, byte[] data, Listener listener) {
+    public static MaintainedNode sequential(BatonClient client, String path, byte[] data, Listener listener) {
         UUID id = UUID.randomUUID();
-        return start(client, path, data, listener, out -> EphemeralNodeMachine.sequential(out, path, data, id));
+        return new MaintainedNode(
+                client, path, data, null, listener, out -> EphemeralNodeMachine.sequential(out, path, data, id));
     }
 
     /**
@@ -137,26 +143,24 @@ public final class MaintainedNode {
      *
      * @param ttl that time
      */
-    public static MaintainedNode startWithTtl(
+    public static MaintainedNode withTtl(
             BatonClient client, String path, byte[] data, Duration ttl, Listener listener) {
-        MaintainedNode node =
-                start(client, path, data, listener, out -> new TtlNodeMachine(out, path, data, ttl.toMillis()));
-        node.tell(machine -> node.refreshAfter(ttl.dividedBy(REFRESHES_WITHIN_TTL)));
-        return node;
+        return new MaintainedNode(
+                client, path, data, ttl, listener, out -> new TtlNodeMachine(out, path, data, ttl.toMillis()));
     }
 
-    private static MaintainedNode start(
-            BatonClient client,
-            String path,
-            byte[] data,
-            Listener listener,
-            Function<NodeCommands, NodeEvents> machine) {
-        MaintainedNode node = new MaintainedNode(client, path, data, listener, machine);
-        node.tell(events -> {
-            node.states = ClientHooks.addListener(node.client, change -> node.tell(RecipeUtils.eventOf(change)));
-            RecipeUtils.firstEventOf(node.client).accept(events);
+    /** Starts to keep the znode, unless it was started or closed before. */
+    public MaintainedNode start() {
+        tell(events -> {
+            if (states == null) {
+                states = ClientHooks.addListener(client, change -> tell(RecipeUtils.eventOf(change)));
+                if (ttl != null) {
+                    refreshAfter(ttl.dividedBy(REFRESHES_WITHIN_TTL));
+                }
+                RecipeUtils.firstEventOf(client).accept(events);
+            }
         });
-        return node;
+        return this;
     }
 
     private void refreshAfter(Duration interval) {

@@ -97,7 +97,7 @@ public final class RecipeUtils {
 
     /** Returns the event for a change of the client's state. */
     public static Consumer<SessionEvents> eventOf(ConnectionStateChange change) {
-        return switch (change.current()) {
+        return switch (change.state()) {
             case CONNECTED -> events -> events.sessionUp(change.newSessionId());
             case CONNECTING, SUSPENDED, READ_ONLY -> SessionEvents::sessionDown;
             case LOST -> events -> events.sessionLost(change.oldSessionId());

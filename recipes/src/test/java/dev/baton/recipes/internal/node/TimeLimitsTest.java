@@ -82,8 +82,8 @@ class TimeLimitsTest {
                 of(
                         "free mutex",
                         LockTimeoutException.class,
-                        c -> Mutex.on(c, PATH).tryLockAsync(Duration.ZERO)),
-                of("mutex", LockTimeoutException.class, c -> Mutex.on(c, PATH).lockAsync(BRIEF)),
+                        c -> Mutex.on(c, PATH).tryAcquireAsync(Duration.ZERO)),
+                of("mutex", LockTimeoutException.class, c -> Mutex.on(c, PATH).acquireAsync(BRIEF)),
                 of(
                         "take-over",
                         LockTimeoutException.class,
@@ -91,19 +91,19 @@ class TimeLimitsTest {
                 of(
                         "reader",
                         LockTimeoutException.class,
-                        c -> DistributedReadWriteLock.on(c, PATH).readLock().lockAsync(BRIEF)),
+                        c -> DistributedReadWriteLock.on(c, PATH).readLock().acquireAsync(BRIEF)),
                 of(
                         "writer",
                         LockTimeoutException.class,
-                        c -> DistributedReadWriteLock.on(c, PATH).writeLock().lockAsync(BRIEF)),
+                        c -> DistributedReadWriteLock.on(c, PATH).writeLock().acquireAsync(BRIEF)),
                 of(
                         "several locks",
                         LockTimeoutException.class,
-                        c -> MultiLock.of(List.of(Mutex.on(c, PATH))).lockAsync(BRIEF)),
+                        c -> MultiLock.of(List.of(Mutex.on(c, PATH))).acquireAsync(BRIEF)),
                 of(
                         "cohort",
                         LockTimeoutException.class,
-                        c -> CohortLock.of(Mutex.on(c, PATH), 1).lockAsync(BRIEF)),
+                        c -> CohortLock.of(Mutex.on(c, PATH), 1).acquireAsync(BRIEF)),
                 of(
                         "semaphore",
                         LockTimeoutException.class,
@@ -111,7 +111,7 @@ class TimeLimitsTest {
                 of(
                         "shared limit",
                         LockTimeoutException.class,
-                        c -> DistributedSemaphore.open(c, PATH, "/n", 1).acquireAsync(BRIEF)),
+                        c -> DistributedSemaphore.on(c, PATH, "/n", 1).start().acquireAsync(BRIEF)),
                 of(
                         "double barrier",
                         DeadlineExceededException.class,
@@ -123,11 +123,11 @@ class TimeLimitsTest {
                 of(
                         "simple queue",
                         DeadlineExceededException.class,
-                        c -> SimpleQueue.on(c, PATH, DataCodec.BYTES).takeAsync(BRIEF)),
+                        c -> SimpleQueue.on(c, PATH, DataCodec.bytes()).takeAsync(BRIEF)),
                 of(
                         "work queue",
                         DeadlineExceededException.class,
-                        c -> WorkQueue.on(c, PATH, DataCodec.BYTES).takeAsync(BRIEF)),
+                        c -> WorkQueue.on(c, PATH, DataCodec.bytes()).takeAsync(BRIEF)),
                 of(
                         "setting a barrier",
                         DeadlineExceededException.class,
@@ -147,7 +147,7 @@ class TimeLimitsTest {
                 of(
                         "value",
                         DeadlineExceededException.class,
-                        c -> NodeValue.on(c, PATH, DataCodec.UTF_8).setAsync("")),
+                        c -> NodeValue.on(c, PATH, DataCodec.utf8()).setAsync("")),
                 of(
                         "ids",
                         DeadlineExceededException.class,
@@ -200,7 +200,7 @@ class TimeLimitsTest {
         assertThat(ConfigStore.on(client, PATH).awaitApplied(1, 1, BRIEF).isApplied(1))
                 .isFalse();
         try (LeaderLatch latch = LeaderLatch.on(client, PATH).start();
-                TreeCache cache = TreeCache.open(client, PATH)) {
+                TreeCache cache = TreeCache.on(client, PATH).start()) {
             assertThat(latch.await(BRIEF)).isFalse();
             assertThat(cache.awaitReady(BRIEF)).isFalse();
         }

@@ -42,7 +42,7 @@ final class Worker implements Callable<Void> {
         try (BatonClient client = BatonClient.connect(options)) {
             Mutex mutex = Mutex.on(client, LOCK);
             for (int turn = 1; turn <= turns; turn++) {
-                try (LockHandle lock = mutex.lock(PATIENCE)) {
+                try (LockHandle lock = mutex.acquire(PATIENCE)) {
                     story.acquired(name, turn, lock.fencingToken());
                     boolean struck = fault.strikes(turn);
                     if (struck && fault.costsTheLock()) {

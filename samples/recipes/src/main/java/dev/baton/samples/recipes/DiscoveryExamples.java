@@ -52,7 +52,7 @@ final class DiscoveryExamples {
         LoadBalancingPolicy near = LoadBalancingPolicy.zoneAware("eu-1a", 2, LoadBalancingPolicy.powerOfTwoChoices());
         OutlierOptions strict =
                 OutlierOptions.DEFAULT.withConsecutiveFailures(3).withMaxEjectedFraction(0.3);
-        LoadBalancer balancer = LoadBalancer.of(payments, near, strict);
+        LoadBalancer balancer = payments.loadBalancer(near, strict);
         // end::zones[]
         asynchronousCall(balancer);
     }
@@ -102,9 +102,7 @@ final class DiscoveryExamples {
         // tag::payload[]
         ServiceInstance large = ServiceInstance.of("payments", "payments-7", "10.0.0.8", 8080)
                 .withPayload(new Machine(32), machineCodec); // for example JacksonCodec.of(mapper, Machine.class)
-        LoadBalancer largeOnly = LoadBalancer.of(
-                payments,
-                LoadBalancingPolicy.roundRobin(),
+        LoadBalancer largeOnly = payments.loadBalancer(LoadBalancingPolicy.roundRobin(),
                 OutlierOptions.DEFAULT,
                 instance -> instance.payload(machineCodec)
                         .filter(it -> it.cores() >= 16)

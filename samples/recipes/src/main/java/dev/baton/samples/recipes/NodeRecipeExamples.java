@@ -46,7 +46,7 @@ final class NodeRecipeExamples {
 
     void nodeValue() throws InterruptedException {
         // tag::nodeValue[]
-        NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.UTF_8);
+        NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.utf8());
         ListenerRegistration changes = banner.addListener(text -> show(text.orElse("")));
         banner.set("closed today");
         banner.updateAndGet(text -> text.orElse("") + "!");
@@ -56,7 +56,7 @@ final class NodeRecipeExamples {
 
     void compareAndSet() throws InterruptedException {
         // tag::compareAndSet[]
-        NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.UTF_8);
+        NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.utf8());
         NodeValue.Versioned<String> read = banner.getVersioned();
         String edited = edit(read.value().orElse("")); // a person edits the text
         boolean saved = banner.compareAndSet(read, edited); // false if another client has changed it since
@@ -121,19 +121,19 @@ final class NodeRecipeExamples {
 
     void simpleQueue() throws InterruptedException {
         // tag::simpleQueue[]
-        SimpleQueue<String> queue = SimpleQueue.on(client, "/queues/greetings", DataCodec.UTF_8);
+        SimpleQueue<String> queue = SimpleQueue.on(client, "/queues/greetings", DataCodec.utf8());
         queue.put("hello");
         String item = queue.take(Duration.ofSeconds(10));
         // end::simpleQueue[]
         // tag::bound[]
-        SimpleQueue<String> bounded = SimpleQueue.on(client, "/queues/greetings", DataCodec.UTF_8, 5_000);
+        SimpleQueue<String> bounded = SimpleQueue.on(client, "/queues/greetings", DataCodec.utf8(), 5_000);
         int waiting = bounded.size();
         // end::bound[]
     }
 
     void consumer() throws InterruptedException {
         // tag::consumer[]
-        WorkQueue<String> mails = WorkQueue.on(client, "/queues/mails", DataCodec.UTF_8);
+        WorkQueue<String> mails = WorkQueue.on(client, "/queues/mails", DataCodec.utf8());
         mails.put("welcome");
         WorkQueueConsumer consumer = mails.consume(4, item -> send(item.value())); // four at a time
         // end::consumer[]
@@ -145,7 +145,7 @@ final class NodeRecipeExamples {
     void workQueue() throws InterruptedException {
         // tag::workQueue[]
         QueueOrder<String> urgentFirst = QueueOrder.priority(job -> job.startsWith("urgent") ? 1 : 7);
-        WorkQueue<String> jobs = WorkQueue.on(client, "/queues/jobs", DataCodec.UTF_8, urgentFirst);
+        WorkQueue<String> jobs = WorkQueue.on(client, "/queues/jobs", DataCodec.utf8(), urgentFirst);
         jobs.put("urgent: restart");
         try (WorkItem<String> job = jobs.take(Duration.ofSeconds(10))) {
             work(job.value().startsWith("urgent"));
@@ -158,7 +158,7 @@ final class NodeRecipeExamples {
         // end::remove[]
         // tag::workQueueOptions[]
         WorkQueueOptions<String> options = WorkQueueOptions.of(urgentFirst).withMaxItems(5_000);
-        WorkQueue<String> bounded = WorkQueue.on(client, "/queues/jobs", DataCodec.UTF_8, options);
+        WorkQueue<String> bounded = WorkQueue.on(client, "/queues/jobs", DataCodec.utf8(), options);
         int open = bounded.size(); // includes claimed items
         // end::workQueueOptions[]
         work(removed);
@@ -167,8 +167,8 @@ final class NodeRecipeExamples {
     WorkQueueConsumer retries() {
         // tag::retries[]
         QueueOrder<String> dueAtOnce = QueueOrder.delay(mail -> Instant.now());
-        WorkQueue<String> mails = WorkQueue.on(client, "/queues/retried", DataCodec.UTF_8, dueAtOnce);
-        WorkQueue<String> failed = WorkQueue.on(client, "/queues/failed", DataCodec.UTF_8);
+        WorkQueue<String> mails = WorkQueue.on(client, "/queues/retried", DataCodec.utf8(), dueAtOnce);
+        WorkQueue<String> failed = WorkQueue.on(client, "/queues/failed", DataCodec.utf8());
         WorkQueueConsumer consumer = mails.consume(4, mail -> {
             String[] parts = mail.value().split(":", 2); // the number of failures, and the text
             try {
@@ -194,7 +194,7 @@ final class NodeRecipeExamples {
 
     void persistentNode() throws InterruptedException {
         // tag::persistentNode[]
-        PersistentNode address = PersistentNode.open(client, "/gateways/eu-1", "10.0.0.7".getBytes(UTF_8));
+        PersistentNode address = PersistentNode.on(client, "/gateways/eu-1", "10.0.0.7".getBytes(UTF_8)).start();
         address.awaitCreated(Duration.ofSeconds(10));
         address.setData("10.0.0.8".getBytes(UTF_8));
         address.close();
@@ -203,7 +203,7 @@ final class NodeRecipeExamples {
 
     void persistentNodes() throws InterruptedException {
         // tag::persistentNodes[]
-        try (PersistentNode mine = PersistentNode.openSequential(client, "/workers/w-", "ready".getBytes(UTF_8))) {
+        try (PersistentNode mine = PersistentNode.sequential(client, "/workers/w-", "ready".getBytes(UTF_8)).start()) {
             mine.awaitCreated(Duration.ofSeconds(10));
             String path = mine.path(); // /workers/_c_<uuid>-w-0000000012
         }
@@ -212,8 +212,8 @@ final class NodeRecipeExamples {
 
     void persistentTtlNode() {
         // tag::persistentTtlNode[]
-        PersistentNode owner = PersistentNode.openWithTtl(
-                client, "/shards/7/owner", "10.0.0.7".getBytes(UTF_8), Duration.ofMinutes(2));
+        PersistentNode owner = PersistentNode.withTtl(
+                client, "/shards/7/owner", "10.0.0.7".getBytes(UTF_8), Duration.ofMinutes(2)).start();
         // end::persistentTtlNode[]
     }
 

@@ -37,7 +37,7 @@ final class RecipeExamples {
     void mutex() throws InterruptedException {
         // tag::mutex[]
         Mutex mutex = Mutex.on(client, "/locks/ledger");
-        try (LockHandle lock = mutex.lock(Duration.ofSeconds(10))) {
+        try (LockHandle lock = mutex.acquire(Duration.ofSeconds(10))) {
             store.write(lock.fencingToken(), "an entry");
         }
         // end::mutex[]
@@ -46,7 +46,7 @@ final class RecipeExamples {
     void tryLock() throws InterruptedException {
         Mutex mutex = Mutex.on(client, "/locks/ledger");
         // tag::tryLock[]
-        Optional<LockHandle> acquired = mutex.tryLock(Duration.ofSeconds(2));
+        Optional<LockHandle> acquired = mutex.tryAcquire(Duration.ofSeconds(2));
         if (acquired.isPresent()) {
             try (LockHandle lock = acquired.get()) {
                 store.write(lock.fencingToken(), "an entry");
@@ -100,7 +100,7 @@ final class RecipeExamples {
         });
         Mutex mutex = Mutex.on(client, "/locks/ledger", watched);
         // end::lockObserver[]
-        mutex.lockAsync(Duration.ofSeconds(10)).thenAccept(LockHandle::release);
+        mutex.acquireAsync(Duration.ofSeconds(10)).thenAccept(LockHandle::release);
     }
 
     void health(String order) throws InterruptedException {
@@ -108,7 +108,7 @@ final class RecipeExamples {
         LockOptions whileHealthy = LockOptions.DEFAULT
                 .withHealthCheck(HealthCheck.polling(store::isReachable, Duration.ofSeconds(5)))
                 .withTrace(order); // or a supplier, if the id changes
-        try (LockHandle lock = Mutex.on(client, "/locks/ledger", whileHealthy).lock(Duration.ofSeconds(10))) {
+        try (LockHandle lock = Mutex.on(client, "/locks/ledger", whileHealthy).acquire(Duration.ofSeconds(10))) {
             store.write(lock.fencingToken(), "an entry");
         }
         // end::health[]
@@ -130,7 +130,7 @@ final class RecipeExamples {
     void cohort() throws InterruptedException {
         // tag::cohort[]
         CohortLock hot = CohortLock.of(Mutex.on(client, "/locks/ledger"), 64);
-        try (LockHandle lock = hot.lock(Duration.ofSeconds(10))) {
+        try (LockHandle lock = hot.acquire(Duration.ofSeconds(10))) {
             store.write(lock.fencingToken(), "an entry");
         }
         // end::cohort[]
@@ -139,7 +139,7 @@ final class RecipeExamples {
     void readWrite() throws InterruptedException {
         // tag::readWrite[]
         DistributedReadWriteLock lock = DistributedReadWriteLock.on(client, "/locks/catalogue");
-        LockHandle writer = lock.writeLock().lock(Duration.ofSeconds(10));
+        LockHandle writer = lock.writeLock().acquire(Duration.ofSeconds(10));
         store.write(writer.fencingToken(), "a new catalogue");
         try (LockHandle reader = lock.downgrade(writer)) {
             store.read(); // the new catalogue: no other writer can hold the lock in between
@@ -151,7 +151,7 @@ final class RecipeExamples {
         // tag::multi[]
         MultiLock both =
                 MultiLock.of(List.of(Mutex.on(client, "/locks/accounts/17"), Mutex.on(client, "/locks/accounts/4")));
-        try (LockHandle lock = both.lock(Duration.ofSeconds(10))) {
+        try (LockHandle lock = both.acquire(Duration.ofSeconds(10))) {
             store.write(lock.fencingToken(), "a transfer");
         }
         // end::multi[]
@@ -178,7 +178,7 @@ final class RecipeExamples {
 
     void semaphore() throws InterruptedException {
         // tag::semaphore[]
-        DistributedSemaphore reports = DistributedSemaphore.open(client, "/limits/reports", "/limits/reports-max", 3);
+        DistributedSemaphore reports = DistributedSemaphore.on(client, "/limits/reports", "/limits/reports-max", 3).start();
         try (LockHandle permits = reports.acquire(Duration.ofSeconds(10))) {
             store.read();
         }
@@ -229,14 +229,14 @@ final class RecipeExamples {
     void publish(LeaderLatch latch) {
         // tag::publish[]
         latch.elected().thenCompose(leadership -> leadership.publishAsync("10.0.0.7:8080"));
-        LeaderView view = LeaderView.open(client, "/leaders/billing");
+        LeaderView view = LeaderView.on(client, "/leaders/billing").start();
         view.addListener(leader -> System.out.println("address: " + leader.flatMap(Participant::value)));
         // end::publish[]
     }
 
     void leaderView() {
         // tag::leaderView[]
-        LeaderView view = LeaderView.open(client, "/leaders/billing");
+        LeaderView view = LeaderView.on(client, "/leaders/billing").start();
         view.addListener(leader -> System.out.println("leader: " + leader.map(Participant::id)));
         // end::leaderView[]
     }

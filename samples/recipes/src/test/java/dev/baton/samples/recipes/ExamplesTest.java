@@ -65,7 +65,7 @@ class ExamplesTest {
 
     @Test
     void aLockThatIsTakenFromItsHolder(BatonClient client) throws Exception {
-        LockHandle stuck = Mutex.on(client, "/locks/stuck").lock(Duration.ofSeconds(60));
+        LockHandle stuck = Mutex.on(client, "/locks/stuck").acquire(Duration.ofSeconds(60));
         new RecipeExamples(client).forcedUnlock("/locks/stuck");
         assertThat(stuck.lost().get(60, TimeUnit.SECONDS)).isEqualTo(LostReason.NODE_DELETED);
     }
@@ -79,7 +79,7 @@ class ExamplesTest {
     void aGuardedTransaction(BatonClient client) throws Exception {
         client.createAsync("/ledger", NOTHING).get(60, TimeUnit.SECONDS);
         client.createAsync("/ledger/head", NOTHING).get(60, TimeUnit.SECONDS);
-        try (var lock = Mutex.on(client, "/locks/ledger").lock(Duration.ofSeconds(60))) {
+        try (var lock = Mutex.on(client, "/locks/ledger").acquire(Duration.ofSeconds(60))) {
             new RecipeExamples(client).guardedTransaction(lock);
             assertThat(client.getDataAsync("/ledger/head")
                             .get(60, TimeUnit.SECONDS)
@@ -93,7 +93,7 @@ class ExamplesTest {
         RecipeExamples examples = new RecipeExamples(client);
         examples.leaderView();
         examples.latch();
-        try (LeaderView view = LeaderView.open(client, "/leaders/billing")) {
+        try (LeaderView view = LeaderView.on(client, "/leaders/billing").start()) {
             CompletableFuture<Participant> leader = new CompletableFuture<>();
             view.addListener(found -> found.ifPresent(leader::complete));
             assertThat(leader.get(60, TimeUnit.SECONDS).id())
@@ -130,8 +130,8 @@ class ExamplesTest {
     @Test
     void anItemThatAlwaysFailsIsPostponedAndThenMoved(BatonClient client) throws Exception {
         try (WorkQueue<String> mails = WorkQueue.on(
-                        client, "/queues/retried", DataCodec.UTF_8, QueueOrder.delay(mail -> Instant.EPOCH));
-                WorkQueue<String> failed = WorkQueue.on(client, "/queues/failed", DataCodec.UTF_8);
+                        client, "/queues/retried", DataCodec.utf8(), QueueOrder.delay(mail -> Instant.EPOCH));
+                WorkQueue<String> failed = WorkQueue.on(client, "/queues/failed", DataCodec.utf8());
                 WorkQueueConsumer consumer = new NodeRecipeExamples(client).retries()) {
             mails.put("3:");
             assertThat(failed.take(Duration.ofSeconds(90)).value()).isEqualTo("5:");

@@ -22,7 +22,7 @@ final class BatonParticipant implements Participant {
 
     @Override
     public void acquire() throws InterruptedException {
-        handle = mutex.lock(PATIENCE);
+        handle = mutex.acquire(PATIENCE);
     }
 
     @Override

@@ -56,7 +56,7 @@ final class ClusterLockInterceptor implements MethodInterceptor {
         }
         ReactiveAdapter adapter = reactive(method.getReturnType());
         if (adapter != null) {
-            return new ReactiveLock(request, () -> mutex(request).lockAsync(request.timeout()), observations)
+            return new ReactiveLock(request, () -> mutex(request).acquireAsync(request.timeout()), observations)
                     .call(adapter, invocation);
         }
         BatonClient holder = client.get();
@@ -95,7 +95,7 @@ final class ClusterLockInterceptor implements MethodInterceptor {
         // this class has checked the transaction
         try (TransactionCheck.Suspension suspension = TransactionCheck.suspend();
                 ActiveLock.Wait wait = ActiveLock.await(path)) {
-            LockHandle handle = observations.acquire(path, () -> mutex(request).lock(request.timeout()), one -> true);
+            LockHandle handle = observations.acquire(path, () -> mutex(request).acquire(request.timeout()), one -> true);
             return new Hold(holder, path, handle, observations.startHold(path, handle, null));
         } catch (BatonException e) {
             throw new LockNotAcquiredException(request.method(), path, e);

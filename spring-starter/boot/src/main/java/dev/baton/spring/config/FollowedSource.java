@@ -51,7 +51,7 @@ interface FollowedSource extends AutoCloseable {
 
         Znodes(BatonClient client, String root, Supplier<CompletableFuture<Void>> refresh) {
             this.root = root;
-            this.cache = TreeCache.open(client, root);
+            this.cache = TreeCache.on(client, root).start();
             cache.addListener(new TreeCacheListener() {
                 @Override
                 public void onChange(StreamItem.Change change) {

@@ -120,7 +120,7 @@ final class StartupReader {
                     .thenApply(version ->
                             version.equals(ConfigVersion.NONE) ? Optional.empty() : Optional.of(version.values()));
         }
-        TreeCache cache = TreeCache.open(client, source.path());
+        TreeCache cache = TreeCache.on(client, source.path()).start();
         return cache.ready().thenApply(done -> Optional.of(ZnodeProperties.read(source.path(), cache.snapshot())));
     }
 }

@@ -44,8 +44,8 @@ final class ServiceCatalog implements SmartLifecycle {
     public void start() {
         update = new CoalescedTask("baton-service-names", GATHER, PAUSE, this::update);
         // The watch ends with its session, and reports no event of a disconnection.
-        states = client.addListener(change -> {
-            if (change.current() == ConnectionState.CONNECTED) {
+        states = client.addConnectionStateListener(change -> {
+            if (change.state() == ConnectionState.CONNECTED) {
                 requestUpdate();
             }
         });

@@ -69,8 +69,8 @@ public final class BatonClientMetrics implements MeterBinder {
                             .tags(tags.and("state", state.name()))
                             .register(registry));
         }
-        client.addListener(change -> {
-            Counter counter = entered.get(change.current());
+        client.addConnectionStateListener(change -> {
+            Counter counter = entered.get(change.state());
             if (counter != null && !change.isInitial()) {
                 counter.increment();
             }

@@ -57,7 +57,7 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
     public Optional<SimpleLock> lock(LockConfiguration task) {
         String path = LockPath.of(root, task.getName());
         try {
-            LockHandle handle = Mutex.on(client, path).tryLock().orElse(null);
+            LockHandle handle = Mutex.on(client, path).tryAcquire().orElse(null);
             if (handle == null) {
                 return Optional.empty();
             }

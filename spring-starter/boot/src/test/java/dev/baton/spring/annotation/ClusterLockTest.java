@@ -189,7 +189,7 @@ class ClusterLockTest {
     private static boolean isFree(String lock) {
         try {
             Optional<LockHandle> taken =
-                    Mutex.on(second.getBean(BatonClient.class), lock).tryLock();
+                    Mutex.on(second.getBean(BatonClient.class), lock).tryAcquire();
             taken.ifPresent(LockHandle::release);
             return taken.isPresent();
         } catch (InterruptedException e) {

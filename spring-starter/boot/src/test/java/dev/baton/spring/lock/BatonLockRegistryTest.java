@@ -137,7 +137,7 @@ class BatonLockRegistryTest {
 
     @Test
     void waitingCanBeInterrupted() throws Exception {
-        LockHandle holder = Mutex.on(there, "/registry/interrupted").lock(PATIENCE);
+        LockHandle holder = Mutex.on(there, "/registry/interrupted").acquire(PATIENCE);
         FencedRegistryLock lock = registry.obtain("interrupted");
         CountDownLatch begun = new CountDownLatch(1);
         CompletableFuture<Throwable> outcome = new CompletableFuture<>();
@@ -163,7 +163,7 @@ class BatonLockRegistryTest {
 
     @Test
     void lockKeepsWaitingAfterAnInterruptAndRestoresTheFlag() throws Exception {
-        LockHandle holder = Mutex.on(there, "/registry/stubborn").lock(PATIENCE);
+        LockHandle holder = Mutex.on(there, "/registry/stubborn").acquire(PATIENCE);
         FencedRegistryLock lock = registry.obtain("stubborn");
         CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
         Thread waiter = new Thread(() -> {

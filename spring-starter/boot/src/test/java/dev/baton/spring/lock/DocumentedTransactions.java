@@ -37,7 +37,7 @@ class DocumentedTransactions {
     }
 
     public void addOneWithMutex() throws InterruptedException {
-        try (LockHandle lock = Mutex.on(client, "/locks/counter").lock(Duration.ofSeconds(10))) {
+        try (LockHandle lock = Mutex.on(client, "/locks/counter").acquire(Duration.ofSeconds(10))) {
             transactions.executeWithoutResult(status -> write(read() + 1)); // commits before the release
         }
     }

@@ -35,7 +35,7 @@ class TestMethodTransactionTest {
         try (BatonClient client =
                 BatonClient.connect(ClientOptions.of("127.0.0.1:1").withCloseTimeout(Duration.ofMillis(100)))) {
             // no server is necessary: the check comes first
-            assertThatCode(() -> Mutex.on(client, "/locks/x").tryLock(Duration.ofMillis(50)))
+            assertThatCode(() -> Mutex.on(client, "/locks/x").tryAcquire(Duration.ofMillis(50)))
                     .doesNotThrowAnyException();
         }
     }

@@ -158,16 +158,16 @@ class TransactionTest {
         Mutex mutex = Mutex.on(here, "/locks/refused");
         transactions.executeWithoutResult(status -> {
             assertThatExceptionOfType(IllegalStateException.class)
-                    .isThrownBy(() -> mutex.lock(PATIENCE))
+                    .isThrownBy(() -> mutex.acquire(PATIENCE))
                     .withMessageContaining("the lock /locks/refused would be released before")
                     .withMessageContaining("begin the transaction under it");
-            assertThatExceptionOfType(IllegalStateException.class).isThrownBy(mutex::tryLock);
+            assertThatExceptionOfType(IllegalStateException.class).isThrownBy(mutex::tryAcquire);
             assertThatExceptionOfType(IllegalStateException.class)
                     .isThrownBy(() -> mutex.asJavaLock().lock());
         });
         transactions.setReadOnly(true);
         transactions.executeWithoutResult(
-                status -> mutex.lockAsync(PATIENCE).join().release());
+                status -> mutex.acquireAsync(PATIENCE).join().release());
         transactions.executeWithoutResult(status -> mutex.asJavaLock().lock());
         mutex.asJavaLock().unlock();
     }
@@ -187,7 +187,7 @@ class TransactionTest {
     }
 
     private static long lockOnce() {
-        try (LockHandle lock = Mutex.on(here, "/locks/after").lock(PATIENCE)) {
+        try (LockHandle lock = Mutex.on(here, "/locks/after").acquire(PATIENCE)) {
             return lock.fencingToken();
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);

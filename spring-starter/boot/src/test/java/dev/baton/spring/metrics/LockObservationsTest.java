@@ -228,7 +228,7 @@ class LockObservationsTest {
     @Test
     void aTimeoutIsAnError() throws InterruptedException {
         try (BatonClient other = BatonClient.connect(server.connectString());
-                LockHandle held = Mutex.on(other, "/locks/orders:9").lock(PATIENCE)) {
+                LockHandle held = Mutex.on(other, "/locks/orders:9").acquire(PATIENCE)) {
             assertThat(held.isHeld()).isTrue();
             assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> shop.shipAtOnce(9));
         }

@@ -46,7 +46,7 @@ class LossWarningsTest {
         try (TestServer server = TestServer.start(dir)) {
             try (BatonClient client = client(server);
                     LeaderLatch latch = LeaderLatch.on(client, "/leaders/reports")) {
-                var lock = Mutex.on(client, "/locks/orders").lock(PATIENCE);
+                var lock = Mutex.on(client, "/locks/orders").acquire(PATIENCE);
                 var permits =
                         DistributedSemaphore.on(client, "/permits/mail", 2).acquire(PATIENCE);
                 latch.start().elected().join();
@@ -66,7 +66,7 @@ class LossWarningsTest {
             }
             warnings.clear();
             try (BatonClient client = client(server)) {
-                var unused = Mutex.on(client, "/locks/orders").lock(PATIENCE);
+                var unused = Mutex.on(client, "/locks/orders").acquire(PATIENCE);
                 LeaderLatch.on(client, "/leaders/reports").start().elected().join();
             }
             assertThat(warnings).as("a client that the application closes").isEmpty();

@@ -44,7 +44,7 @@ final class WithBaton {
     static void connect(String servers, Shop shop) {
         // tag::connect[]
         BatonClient client = BatonClient.connect(servers);
-        client.addListener(change -> shop.log(change.toString()));
+        client.addConnectionStateListener(change -> shop.log(change.toString()));
         // end::connect[]
         client.close();
     }
@@ -52,7 +52,7 @@ final class WithBaton {
     void mutex() throws InterruptedException {
         // tag::mutex[]
         Mutex mutex = Mutex.on(client, "/locks/stock");
-        try (LockHandle lock = mutex.lock(Duration.ofSeconds(10))) {
+        try (LockHandle lock = mutex.acquire(Duration.ofSeconds(10))) {
             shop.countStock();
         }
         // end::mutex[]
@@ -61,7 +61,7 @@ final class WithBaton {
     void readWriteLock() throws InterruptedException {
         // tag::readWriteLock[]
         DistributedReadWriteLock lock = DistributedReadWriteLock.on(client, "/locks/prices");
-        try (LockHandle reading = lock.readLock().lock(Duration.ofSeconds(10))) {
+        try (LockHandle reading = lock.readLock().acquire(Duration.ofSeconds(10))) {
             shop.readPrices();
         }
         // end::readWriteLock[]
@@ -70,7 +70,7 @@ final class WithBaton {
     void multiLock() throws InterruptedException {
         // tag::multiLock[]
         MultiLock both = MultiLock.of(List.of(Mutex.on(client, "/locks/stock"), Mutex.on(client, "/locks/prices")));
-        try (LockHandle lock = both.lock(Duration.ofSeconds(10))) {
+        try (LockHandle lock = both.acquire(Duration.ofSeconds(10))) {
             shop.countStock();
         }
         // end::multiLock[]
@@ -140,7 +140,7 @@ final class WithBaton {
 
     void sharedValue() throws InterruptedException {
         // tag::sharedValue[]
-        NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.UTF_8);
+        NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.utf8());
         shop.log(banner.get().orElse("open"));
         banner.updateAndGet(text -> "closed");
         // end::sharedValue[]
@@ -148,7 +148,7 @@ final class WithBaton {
 
     void cache() {
         // tag::cache[]
-        TreeCache cache = TreeCache.open(client, "/settings");
+        TreeCache cache = TreeCache.on(client, "/settings").start();
         cache.addListener(change -> shop.log(change.toString()));
         // end::cache[]
         cache.close();
@@ -156,7 +156,7 @@ final class WithBaton {
 
     void persistentNode() throws InterruptedException {
         // tag::persistentNode[]
-        PersistentNode node = PersistentNode.open(client, "/shops/berlin", "open".getBytes(UTF_8));
+        PersistentNode node = PersistentNode.on(client, "/shops/berlin", "open".getBytes(UTF_8)).start();
         node.awaitCreated(Duration.ofSeconds(10));
         // end::persistentNode[]
         node.close();
@@ -173,7 +173,7 @@ final class WithBaton {
 
     void simpleQueue() throws InterruptedException {
         // tag::simpleQueue[]
-        SimpleQueue<String> queue = SimpleQueue.on(client, "/queues/parcels", DataCodec.UTF_8);
+        SimpleQueue<String> queue = SimpleQueue.on(client, "/queues/parcels", DataCodec.utf8());
         queue.put("parcel 1");
         String parcel = queue.take(Duration.ofSeconds(10));
         // end::simpleQueue[]
@@ -183,7 +183,7 @@ final class WithBaton {
 
     void workQueue() throws InterruptedException {
         // tag::workQueue[]
-        WorkQueue<String> queue = WorkQueue.on(client, "/queues/orders", DataCodec.UTF_8);
+        WorkQueue<String> queue = WorkQueue.on(client, "/queues/orders", DataCodec.utf8());
         queue.consume(1, item -> shop.ship(item.value()));
         queue.put("order 1");
         // end::workQueue[]

@@ -8,9 +8,9 @@ final class SessionEvents {
 
     static void run() throws Exception {
         try (BatonClient client = BatonClient.connect("localhost:2181")) {
-            client.addListener(change -> {
-                if (change.current() == ConnectionState.SUSPENDED) System.out.println("pause");
-                if (change.current() == ConnectionState.LOST) System.out.println("session lost");
+            client.addConnectionStateListener(change -> {
+                if (change.state() == ConnectionState.SUSPENDED) System.out.println("pause");
+                if (change.state() == ConnectionState.LOST) System.out.println("session lost");
             });
             Thread.sleep(60_000);
         }

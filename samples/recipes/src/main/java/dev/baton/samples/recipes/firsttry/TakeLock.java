@@ -10,7 +10,7 @@ final class TakeLock {
 
     static void run(BatonClient client) throws Exception {
         Mutex mutex = Mutex.on(client, "/locks/a");
-        try (LockHandle handle = mutex.lock(Duration.ofSeconds(10))) {
+        try (LockHandle handle = mutex.acquire(Duration.ofSeconds(10))) {
             long token = handle.fencingToken();
             System.out.println("writing with token " + token);
         }

@@ -12,7 +12,7 @@ final class TryLock {
 
     static void run(BatonClient client) throws Exception {
         Mutex mutex = Mutex.on(client, "/locks/a");
-        Optional<LockHandle> held = mutex.tryLock(Duration.ofSeconds(1));
+        Optional<LockHandle> held = mutex.tryAcquire(Duration.ofSeconds(1));
         if (held.isEmpty()) {
             return;
         }

@@ -37,7 +37,7 @@ final class TenTasks {
     void lock() throws InterruptedException {
         // tag::taskLock[]
         Mutex mutex = Mutex.on(client, "/locks/ledger");
-        try (LockHandle lock = mutex.lock(Duration.ofSeconds(10))) {
+        try (LockHandle lock = mutex.acquire(Duration.ofSeconds(10))) {
             ledger.append(lock.fencingToken(), "paid"); // the ledger rejects older tokens
         }
         // end::taskLock[]
@@ -45,7 +45,7 @@ final class TenTasks {
 
     void tryLock() throws InterruptedException {
         // tag::taskTryLock[]
-        Optional<LockHandle> lock = Mutex.on(client, "/locks/report").tryLock(Duration.ofSeconds(1));
+        Optional<LockHandle> lock = Mutex.on(client, "/locks/report").tryAcquire(Duration.ofSeconds(1));
         if (lock.isEmpty()) {
             ledger.log("another instance writes the report");
             return;
@@ -69,7 +69,7 @@ final class TenTasks {
 
     void setting() throws InterruptedException {
         // tag::taskSetting[]
-        NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.UTF_8);
+        NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.utf8());
         banner.addListener(text -> ledger.log("banner: " + text.orElse("none")));
         banner.set("closed on Sunday");
         // end::taskSetting[]
@@ -88,7 +88,7 @@ final class TenTasks {
 
     AutoCloseable consumer() throws InterruptedException {
         // tag::taskQueue[]
-        WorkQueue<String> orders = WorkQueue.on(client, "/queues/orders", DataCodec.UTF_8);
+        WorkQueue<String> orders = WorkQueue.on(client, "/queues/orders", DataCodec.utf8());
         orders.put("order 1");
         AutoCloseable consumer = orders.consume(4, item -> ledger.append(item.fencingToken(), item.value()));
         // end::taskQueue[]
@@ -109,7 +109,7 @@ final class TenTasks {
 
     TreeCache cache() {
         // tag::taskCache[]
-        TreeCache settings = TreeCache.open(client, "/settings");
+        TreeCache settings = TreeCache.on(client, "/settings").start();
         settings.addListener(change -> ledger.log("changed: " + change.path()));
         settings.get("/settings/banner").ifPresent(node -> ledger.log(new String(node.data(), UTF_8)));
         // end::taskCache[]
@@ -127,11 +127,11 @@ final class TenTasks {
 
     void sessionEvents() {
         // tag::taskSession[]
-        client.addListener(change -> {
-            switch (change.current()) {
+        client.addConnectionStateListener(change -> {
+            switch (change.state()) {
                 case SUSPENDED -> ledger.log("disconnected, the session may survive");
                 case LOST -> ledger.log("session lost, ephemeral znodes are deleted");
-                default -> ledger.log(change.current().toString());
+                default -> ledger.log(change.state().toString());
             }
         });
         // end::taskSession[]

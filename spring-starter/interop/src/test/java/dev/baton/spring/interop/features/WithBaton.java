@@ -59,7 +59,7 @@ class WithBaton {
     void readWriteLock() throws InterruptedException {
         // tag::readWriteLock[]
         DistributedReadWriteLock prices = DistributedReadWriteLock.on(client, "/locks/prices");
-        try (LockHandle reading = prices.readLock().lock(Duration.ofSeconds(10))) {
+        try (LockHandle reading = prices.readLock().acquire(Duration.ofSeconds(10))) {
             orders.readPrices();
         }
         // end::readWriteLock[]
@@ -68,7 +68,7 @@ class WithBaton {
     void multiLock() throws InterruptedException {
         // tag::multiLock[]
         MultiLock both = MultiLock.of(List.of(Mutex.on(client, "/locks/berlin"), Mutex.on(client, "/locks/paris")));
-        try (LockHandle lock = both.lock(Duration.ofSeconds(10))) {
+        try (LockHandle lock = both.acquire(Duration.ofSeconds(10))) {
             orders.moveStock();
         }
         // end::multiLock[]
@@ -117,7 +117,7 @@ class WithBaton {
 
     void setting() throws InterruptedException {
         // tag::setting[]
-        NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.UTF_8);
+        NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.utf8());
         banner.addListener(text -> orders.show(text.orElse("")));
         banner.set("closed on Sunday");
         // end::setting[]
