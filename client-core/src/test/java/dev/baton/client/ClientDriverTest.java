@@ -321,7 +321,8 @@ class ClientDriverTest {
             BatonClient client = BatonClient.connect(options(server.address()));
             client.addConnectionStateListener(change -> told.add("application " + change.state()));
             ClientHooks.addListener(client, change -> told.add("recipe " + change.state()));
-            ListenerRegistration silent = client.addConnectionStateListener(change -> told.add("closed " + change.state()));
+            ListenerRegistration silent =
+                    client.addConnectionStateListener(change -> told.add("closed " + change.state()));
             client.addConnectionStateListener(change -> {
                 throw new IllegalStateException("a listener that fails");
             });

@@ -41,7 +41,7 @@ public record ConnectionStateChange(
 
     @Override
     public String toString() {
-        return previous + " -> " + state + " reason=" + reason + " old=0x" + Long.toHexString(oldSessionId)
-                + " new=0x" + Long.toHexString(newSessionId) + (detail.isEmpty() ? "" : " (" + detail + ")");
+        return previous + " -> " + state + " reason=" + reason + " old=0x" + Long.toHexString(oldSessionId) + " new=0x"
+                + Long.toHexString(newSessionId) + (detail.isEmpty() ? "" : " (" + detail + ")");
     }
 }

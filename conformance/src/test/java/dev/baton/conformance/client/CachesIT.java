@@ -206,7 +206,8 @@ class CachesIT {
     void aSubscriberThatIsTooSlowIsToldOfTheGap() throws InterruptedException {
         CompletableFuture<Flow.Subscription> subscribed = new CompletableFuture<>();
         List<String> seen = new java.util.concurrent.CopyOnWriteArrayList<>();
-        try (WatchStream stream = WatchStream.on(watching, root, 8, java.util.concurrent.ForkJoinPool.commonPool()).start()) {
+        try (WatchStream stream = WatchStream.on(watching, root, 8, java.util.concurrent.ForkJoinPool.commonPool())
+                .start()) {
             stream.ready().join();
             stream.subscribe(new Flow.Subscriber<>() {
                 @Override

@@ -50,7 +50,8 @@ class LockLossIT {
         try (FaultProxy proxy = FaultProxy.to(pairing.server().connectString());
                 BatonClient client = BatonClient.connect(
                         ClientOptions.of(proxy.connectString()).withSessionTimeout(Duration.ofMillis(1_500)))) {
-            client.addConnectionStateListener(change -> lost.compareAndSet(false, change.state() == ConnectionState.LOST));
+            client.addConnectionStateListener(
+                    change -> lost.compareAndSet(false, change.state() == ConnectionState.LOST));
             client.create(root, null);
             LedgerWorker worker = new LedgerWorker(client, root + "/lock", new LinkedBlockingQueue<>(all), ledger);
             Future<?> working = executor.submit(() -> {

@@ -64,7 +64,8 @@ class MissingChrootIT extends RecipeSuite {
         all.put("semaphore", client -> DistributedSemaphore.on(client, "/x", 2).acquire(LIMIT));
         all.put(
                 "shared-limit",
-                client -> closing(DistributedSemaphore.on(client, "/x", "/limit", 2).start())
+                client -> closing(DistributedSemaphore.on(client, "/x", "/limit", 2)
+                                .start())
                         .setMaxPermits(3));
         all.put(
                 "leader",
@@ -79,7 +80,8 @@ class MissingChrootIT extends RecipeSuite {
         all.put("double", client -> DistributedDoubleBarrier.on(client, "/x", 1).enter(LIMIT));
         all.put(
                 "node",
-                client -> assertThat(closing(PersistentNode.on(client, "/x", new byte[0]).start())
+                client -> assertThat(closing(PersistentNode.on(client, "/x", new byte[0])
+                                        .start())
                                 .awaitCreated(LIMIT))
                         .isTrue());
         all.put(
@@ -88,7 +90,8 @@ class MissingChrootIT extends RecipeSuite {
                         .joined()));
         all.put(
                 "queue",
-                client -> closing(SimpleQueue.on(client, "/x", DataCodec.bytes())).put(new byte[1]));
+                client ->
+                        closing(SimpleQueue.on(client, "/x", DataCodec.bytes())).put(new byte[1]));
         all.put(
                 "work",
                 client -> closing(WorkQueue.on(client, "/x", DataCodec.bytes())).put(new byte[1]));

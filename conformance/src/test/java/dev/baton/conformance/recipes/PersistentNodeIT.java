@@ -102,7 +102,8 @@ class PersistentNodeIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void aClosedListenerGetsNoCall(BackEnd kind) throws Exception {
-        PersistentNode node = closing(PersistentNode.on(client(kind), path, bytes("a")).start());
+        PersistentNode node =
+                closing(PersistentNode.on(client(kind), path, bytes("a")).start());
         Diary closedAtOnce = new Diary();
         CompletableFuture<Void> told = new CompletableFuture<>();
         closing(node.addListener(new PersistentNodeListener() {
@@ -128,8 +129,10 @@ class PersistentNodeIT extends RecipeSuite {
     void aSequentialZnodeKeepsItsUniqueName(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, BRIEF_SESSION);
-        PersistentNode mine = PersistentNode.sequential(client, path + "/n", bytes("mine")).start();
-        PersistentNode other = PersistentNode.sequential(client(kind), path + "/n", bytes("other")).start();
+        PersistentNode mine =
+                PersistentNode.sequential(client, path + "/n", bytes("mine")).start();
+        PersistentNode other = PersistentNode.sequential(client(kind), path + "/n", bytes("other"))
+                .start();
         get(mine.created());
         get(other.created());
         String first = mine.path();
@@ -166,7 +169,8 @@ class PersistentNodeIT extends RecipeSuite {
         get(client.existsAsync("/"));
         for (int round = 0; round < 12; round++) {
             link.cutAfterBytes(Direction.TO_CLIENT, round * 17L);
-            PersistentNode node = PersistentNode.sequential(client, path + "/n", bytes("r" + round)).start();
+            PersistentNode node = PersistentNode.sequential(client, path + "/n", bytes("r" + round))
+                    .start();
             if (round % 3 != 0) {
                 get(node.created());
                 assertThat(children(kind, path)).containsExactly(ZnodePath.name(node.path()));
@@ -182,8 +186,10 @@ class PersistentNodeIT extends RecipeSuite {
         List<Acl> readOnly = List.of(new Acl(Perms.READ | Perms.ADMIN, AclId.ANYONE));
         get(PersistentNode.on(client(kind), path + "/other", bytes("")).start().created());
         get(observer(kind).setAclAsync(path, readOnly));
-        PersistentNode plain = PersistentNode.on(client(kind), path + "/plain", bytes("a")).start();
-        PersistentNode numbered = PersistentNode.sequential(client(kind), path + "/n", bytes("b")).start();
+        PersistentNode plain =
+                PersistentNode.on(client(kind), path + "/plain", bytes("a")).start();
+        PersistentNode numbered =
+                PersistentNode.sequential(client(kind), path + "/n", bytes("b")).start();
         for (PersistentNode node : List.of(plain, numbered)) {
             assertThatThrownBy(() -> get(node.created())).hasCauseInstanceOf(NoAuthException.class);
             Diary diary = new Diary();
@@ -209,7 +215,8 @@ class PersistentNodeIT extends RecipeSuite {
         assertThat(theirs.waitForInitialCreate(LIMIT.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
         BatonClient client = client(kind);
-        PersistentNode ours = PersistentNode.sequential(client, path + "/n", bytes("ours")).start();
+        PersistentNode ours =
+                PersistentNode.sequential(client, path + "/n", bytes("ours")).start();
         get(ours.created());
         assertThat(children(kind, path)).hasSize(2).allMatch(name -> name.matches(NUMBERED));
         List<String> names = children(kind, path);

@@ -59,7 +59,8 @@ class PersistentTtlNodeIT extends RecipeSuite {
         // znode.
         Duration ttl = Duration.ofSeconds(kind == BackEnd.SIMULATED ? 20 : 2);
         BatonClient client = client(kind);
-        PersistentNode node = PersistentNode.withTtl(client, path, bytes("a"), ttl).start();
+        PersistentNode node =
+                PersistentNode.withTtl(client, path, bytes("a"), ttl).start();
         get(node.created());
         long token = node.fencingToken();
         await("refreshed")
@@ -83,7 +84,8 @@ class PersistentTtlNodeIT extends RecipeSuite {
     void itOutlivesSessionsAndComesBackAfterADeletion(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, BRIEF_SESSION);
-        PersistentNode node = PersistentNode.withTtl(client, path, bytes("a"), HOUR).start();
+        PersistentNode node =
+                PersistentNode.withTtl(client, path, bytes("a"), HOUR).start();
         assertThat(node.awaitCreated(LIMIT)).isTrue();
         long token = node.fencingToken();
         loseSession(link, client);
@@ -98,7 +100,8 @@ class PersistentTtlNodeIT extends RecipeSuite {
         get(node.closeAsync());
         assertThat(node.isPresent()).isFalse();
         assertThat(data(kind)).isEqualTo("b");
-        PersistentNode next = PersistentNode.withTtl(client(kind), path, bytes("c"), HOUR).start();
+        PersistentNode next =
+                PersistentNode.withTtl(client(kind), path, bytes("c"), HOUR).start();
         get(next.created());
         assertThat(data(kind)).isEqualTo("c");
     }
@@ -110,12 +113,14 @@ class PersistentTtlNodeIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void itIsMadeWhereverAnyNodeCanBe(BackEnd kind) throws Exception {
-        PersistentNode first = PersistentNode.withTtl(client(kind).namespace(path), "/owner", bytes("a"), HOUR).start();
+        PersistentNode first = PersistentNode.withTtl(client(kind).namespace(path), "/owner", bytes("a"), HOUR)
+                .start();
         get(first.created());
         assertThat(children(kind, path + "/owner")).containsExactly("touch");
         get(observer(kind).setAclAsync(path, List.of(new Acl(Perms.READ | Perms.ADMIN, AclId.ANYONE))));
         get(observer(kind).setAclAsync(path + "/owner", Acl.OPEN));
-        PersistentNode second = PersistentNode.withTtl(client(kind), path + "/owner/second", bytes("b"), HOUR).start();
+        PersistentNode second = PersistentNode.withTtl(client(kind), path + "/owner/second", bytes("b"), HOUR)
+                .start();
         get(second.created());
         assertThat(children(kind, path + "/owner/second")).containsExactly("touch");
         get(observer(kind).setAclAsync(path, Acl.OPEN));
@@ -130,7 +135,8 @@ class PersistentTtlNodeIT extends RecipeSuite {
         get(client.existsAsync("/"));
         for (int round = 0; round < 12; round++) {
             link.cutAfterBytes(Direction.TO_CLIENT, round * 17L);
-            PersistentNode node = PersistentNode.withTtl(client, path, bytes("r" + round), HOUR).start();
+            PersistentNode node = PersistentNode.withTtl(client, path, bytes("r" + round), HOUR)
+                    .start();
             get(node.created());
             assertThat(data(kind)).isEqualTo("r" + round);
             assertThat(children(kind, path)).containsExactly("touch");
@@ -153,7 +159,8 @@ class PersistentTtlNodeIT extends RecipeSuite {
                 .isTrue();
         await().atMost(LIMIT).until(() -> children(kind, path).equals(List.of("touch")));
         long token = stat(kind, path).czxid();
-        PersistentNode ours = PersistentNode.withTtl(client(kind), path, bytes("ours"), ttl).start();
+        PersistentNode ours =
+                PersistentNode.withTtl(client(kind), path, bytes("ours"), ttl).start();
         get(ours.created());
         assertThat(ours.fencingToken()).isEqualTo(token);
         assertThat(data(kind)).isEqualTo("ours");
@@ -178,7 +185,8 @@ class PersistentTtlNodeIT extends RecipeSuite {
                 closing(kind.server(ServerSettings.forSuites().withConfig("extendedTypesEnabled", "false")));
         server.start();
         PersistentNode node = PersistentNode.withTtl(
-                client(server.connectString(), LONG_SESSION), path, bytes("a"), Duration.ofMinutes(1)).start();
+                        client(server.connectString(), LONG_SESSION), path, bytes("a"), Duration.ofMinutes(1))
+                .start();
         assertThatThrownBy(() -> get(node.created()))
                 .hasCauseInstanceOf(UnimplementedException.class)
                 .hasMessageContaining("extendedTypesEnabled")

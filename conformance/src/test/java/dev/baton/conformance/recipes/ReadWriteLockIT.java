@@ -78,7 +78,9 @@ class ReadWriteLockIT extends RecipeSuite {
         assertHeld(reader);
         assertThat(writer.isHeld()).isFalse();
         assertThat(reader.fencingToken()).isGreaterThan(writer.fencingToken());
-        assertThat(other.readLock().tryAcquire()).as("behind the waiting writer").isEmpty();
+        assertThat(other.readLock().tryAcquire())
+                .as("behind the waiting writer")
+                .isEmpty();
         assertThat(waitingWriter).isNotDone();
         assertThat(get(lock.participantsAsync()))
                 .first()

@@ -125,8 +125,10 @@ class SemaphoreIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds
     void aChangedLimitReachesWaiters(BackEnd kind) throws Exception {
-        DistributedSemaphore semaphore = DistributedSemaphore.on(client(kind), path, path + "-limit", 1).start();
-        DistributedSemaphore other = DistributedSemaphore.on(client(kind), path, path + "-limit", 1).start();
+        DistributedSemaphore semaphore =
+                DistributedSemaphore.on(client(kind), path, path + "-limit", 1).start();
+        DistributedSemaphore other =
+                DistributedSemaphore.on(client(kind), path, path + "-limit", 1).start();
         LockHandle first = semaphore.acquire(LIMIT);
         CompletableFuture<LockHandle> waiting = other.acquireAsync(LIMIT);
         awaitChildren(kind, path + "/leases", 2);
@@ -156,7 +158,8 @@ class SemaphoreIT extends RecipeSuite {
                 limitPath,
                 new byte[] {0, 0, 0, 1},
                 CreateOptions.DEFAULT.withAcl(List.of(new Acl(Perms.ADMIN, AclId.ANYONE)))));
-        DistributedSemaphore semaphore = closing(DistributedSemaphore.on(client(kind), path, limitPath, 3).start());
+        DistributedSemaphore semaphore = closing(
+                DistributedSemaphore.on(client(kind), path, limitPath, 3).start());
         assertThatThrownBy(() -> semaphore.acquire(SOON))
                 .isInstanceOf(LockTimeoutException.class)
                 .hasMessageContaining(limitPath);
@@ -252,7 +255,8 @@ class SemaphoreIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(slow = true)
     void aClosedSemaphoreGrantsNothing(BackEnd kind) throws Exception {
-        DistributedSemaphore semaphore = DistributedSemaphore.on(client(kind), path, path + "-limit", 1).start();
+        DistributedSemaphore semaphore =
+                DistributedSemaphore.on(client(kind), path, path + "-limit", 1).start();
         LockHandle held = semaphore.acquire(LIMIT);
         CompletableFuture<LockHandle> waiting = semaphore.acquireAsync(LIMIT);
         awaitChildren(kind, path + "/leases", 2);
@@ -268,7 +272,8 @@ class SemaphoreIT extends RecipeSuite {
     void closeReleasesTheTurnInTheQueue(BackEnd kind) throws Exception {
         Duration patience = Duration.ofMinutes(10);
         BatonClient client = client(kind);
-        DistributedSemaphore semaphore = DistributedSemaphore.on(client, path, path + "-limit", 1).start();
+        DistributedSemaphore semaphore =
+                DistributedSemaphore.on(client, path, path + "-limit", 1).start();
         LockHandle held = semaphore.acquire(LIMIT);
         assertThat(get(client.checkWatchesAsync(path + "-limit", WatcherType.ANY)))
                 .isTrue();
@@ -276,7 +281,8 @@ class SemaphoreIT extends RecipeSuite {
         awaitChildren(kind, path + "/leases", 2);
         CompletableFuture<LockHandle> second = semaphore.acquireAsync(patience);
         awaitChildren(kind, path + "/locks", 2);
-        DistributedSemaphore others = closing(DistributedSemaphore.on(client(kind), path, path + "-limit", 1).start());
+        DistributedSemaphore others = closing(
+                DistributedSemaphore.on(client(kind), path, path + "-limit", 1).start());
         CompletableFuture<LockHandle> next = others.acquireAsync(patience);
         awaitChildren(kind, path + "/locks", 3);
         semaphore.close();
@@ -316,7 +322,8 @@ class SemaphoreIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void theLimitIsCuratorsSharedCount(BackEnd kind) throws Exception {
-        DistributedSemaphore semaphore = DistributedSemaphore.on(client(kind), path, path + "-limit", 1).start();
+        DistributedSemaphore semaphore =
+                DistributedSemaphore.on(client(kind), path, path + "-limit", 1).start();
         try (SharedCount count = new SharedCount(curator(kind), path + "-limit", 5)) {
             count.start();
             await().atMost(LIMIT).until(() -> semaphore.maxPermits() == 5);

@@ -109,7 +109,8 @@ class WatchesLeftIT extends RecipeSuite {
         BatonClient client = client(link, LONG_SESSION);
         LeaderView present = LeaderView.on(client, path).start();
         LeaderView absent = LeaderView.on(client, path + "/absent").start();
-        DistributedSemaphore semaphore = DistributedSemaphore.on(client, path + "/s", path + "/limit", 2).start();
+        DistributedSemaphore semaphore =
+                DistributedSemaphore.on(client, path + "/s", path + "/limit", 2).start();
         await("watches").atMost(LIMIT).until(() -> watched(kind, client) == 3);
 
         present.close();

@@ -70,7 +70,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
                 entry.onPresent(czxid);
             }
         };
-        entry.node = MaintainedNode.brief(client, ZnodePath.child(path, entry.name), new byte[0], listener).start();
+        entry.node = MaintainedNode.brief(client, ZnodePath.child(path, entry.name), new byte[0], listener)
+                .start();
         RecipeUtils.onTimeout(
                 entry.entered,
                 timeout,

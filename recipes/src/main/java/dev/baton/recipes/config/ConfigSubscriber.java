@@ -47,7 +47,8 @@ public final class ConfigSubscriber implements AutoCloseable {
         this.instance = instance;
         String path = ZnodePath.child(updater.acknowledgements(), instance.id());
         byte[] noVersion = ConfigStateJson.writeAcknowledgement(new Acknowledgement(instance, 0, true, ""));
-        this.node = MaintainedNode.ephemeral(updater.client(), path, noVersion, true, new MaintainedNode.Listener() {}).start();
+        this.node = MaintainedNode.ephemeral(updater.client(), path, noVersion, true, new MaintainedNode.Listener() {})
+                .start();
         this.view = new ConfigView(updater, lastKnown, instance, false);
         SerialExecutor thread = new SerialExecutor(RecipeTimer::background);
         view.follow(version -> thread.execute(() -> {

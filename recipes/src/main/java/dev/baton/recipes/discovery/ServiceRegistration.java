@@ -60,8 +60,10 @@ public final class ServiceRegistration implements AutoCloseable {
         this.path = path;
         byte[] json = InstanceJson.write(instance);
         this.node = instance.type() == ServiceType.DYNAMIC_SEQUENTIAL
-                ? MaintainedNode.sequential(client, path, json, new NodeListener()).start()
-                : MaintainedNode.ephemeral(client, path, json, true, new NodeListener()).start();
+                ? MaintainedNode.sequential(client, path, json, new NodeListener())
+                        .start()
+                : MaintainedNode.ephemeral(client, path, json, true, new NodeListener())
+                        .start();
     }
 
     /** Completes when other clients can see the instance. Fails if the server refuses it, or the client is closed. */

@@ -153,8 +153,8 @@ public final class DistributedSemaphore implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Void> setMaxPermitsAsync(int newMax) {
         if (limitNode == null) {
-            throw new IllegalStateException(
-                    "the limit of " + this + " is constant; give DistributedSemaphore.on the path of a limit to change it");
+            throw new IllegalStateException("the limit of " + this
+                    + " is constant; give DistributedSemaphore.on the path of a limit to change it");
         }
         if (newMax < 0) {
             throw new IllegalArgumentException("maxPermits is " + newMax + "; it must not be negative");

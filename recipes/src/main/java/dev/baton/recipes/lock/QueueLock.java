@@ -49,8 +49,8 @@ sealed class QueueLock implements FencedLock permits Mutex {
     @CheckReturnValue
     public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
         LockListener listener = options.listener();
-        Supplier<CompletableFuture<Optional<LockHandle>>> attempt =
-                () -> Acquisition.tryAcquire(monitor, spec(false, monitor.client().operationTimeout()), options);
+        Supplier<CompletableFuture<Optional<LockHandle>>> attempt = () ->
+                Acquisition.tryAcquire(monitor, spec(false, monitor.client().operationTimeout()), options);
         return monitor.callbacks()
                 .result(
                         listener == null

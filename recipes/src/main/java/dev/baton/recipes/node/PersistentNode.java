@@ -84,7 +84,9 @@ public final class PersistentNode implements AutoCloseable {
     public static PersistentNode on(BatonClient client, String path, byte[] data) {
         byte[] own = data.clone();
         return new PersistentNode(
-                client, RecipeUtils.path(path), listener -> MaintainedNode.ephemeral(client, path, own, false, listener));
+                client,
+                RecipeUtils.path(path),
+                listener -> MaintainedNode.ephemeral(client, path, own, false, listener));
     }
 
     /**
@@ -96,9 +98,7 @@ public final class PersistentNode implements AutoCloseable {
     public static PersistentNode sequential(BatonClient client, String path, byte[] data) {
         byte[] own = data.clone();
         return new PersistentNode(
-                client,
-                RecipeUtils.path(path),
-                listener -> MaintainedNode.sequential(client, path, own, listener));
+                client, RecipeUtils.path(path), listener -> MaintainedNode.sequential(client, path, own, listener));
     }
 
     /**
@@ -118,9 +118,7 @@ public final class PersistentNode implements AutoCloseable {
         var unused = CreateOptions.of(CreateMode.PERSISTENT_WITH_TTL).withTtl(ttl); // rejects invalid times
         byte[] own = data.clone();
         return new PersistentNode(
-                client,
-                RecipeUtils.path(path),
-                listener -> MaintainedNode.withTtl(client, path, own, ttl, listener));
+                client, RecipeUtils.path(path), listener -> MaintainedNode.withTtl(client, path, own, ttl, listener));
     }
 
     /**

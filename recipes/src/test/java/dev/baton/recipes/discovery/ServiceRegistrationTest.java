@@ -54,9 +54,10 @@ class ServiceRegistrationTest {
     }
 
     @Test
-    void aCallBeforeTheFirstReadSaysToWaitForTheView() {
+    void aCallBeforeTheFirstReadSaysToWaitForTheView() throws InterruptedException {
         try (BatonClient client = BatonClient.connect(NO_SERVER);
-                ServiceView view = ServiceDiscovery.on(client, "/services").view("s")) {
+                ServiceView view = ServiceDiscovery.on(client.withTimeout(Duration.ofMillis(50)), "/services")
+                        .view("s")) {
             LoadBalancer balancer = view.loadBalancer(LoadBalancingPolicy.random(), OutlierOptions.DEFAULT);
             assertThatThrownBy(() -> balancer.call(ServiceInstance::id))
                     .isInstanceOf(NoInstanceException.class)

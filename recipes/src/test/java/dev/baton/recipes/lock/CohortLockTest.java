@@ -40,7 +40,8 @@ class CohortLockTest {
     /** Without a limit for the timer such a member would never enter the queue. */
     @Test
     void aMemberWithoutATimeoutEntersTheQueue() {
-        CompletableFuture<LockHandle> patient = CohortLock.of(noted, 1).acquireAsync(Duration.ofSeconds(Long.MAX_VALUE));
+        CompletableFuture<LockHandle> patient =
+                CohortLock.of(noted, 1).acquireAsync(Duration.ofSeconds(Long.MAX_VALUE));
         assertThat(asked).hasSize(1);
         acquisition.completeExceptionally(new IllegalStateException("on purpose"));
         assertThat(patient).failsWithin(Duration.ofSeconds(60));

@@ -36,7 +36,8 @@ final class GroupWorkload extends RecipeProgram implements MembershipChecker.Vie
         view = seen;
         var unused = seen.addListener(
                 members -> recipeWorkloads.guarded(() -> members.members().forEach(this::check)));
-        kept = PersistentNode.sequential(client(), root + MembershipChecker.KEPT + "/" + id(), new byte[0]).start();
+        kept = PersistentNode.sequential(client(), root + MembershipChecker.KEPT + "/" + id(), new byte[0])
+                .start();
         join(made);
     }
 

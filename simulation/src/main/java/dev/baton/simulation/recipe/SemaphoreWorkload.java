@@ -39,7 +39,8 @@ final class SemaphoreWorkload extends RecipeProgram {
         int most = holderChecker.capacity();
         begunZxid = recipeWorkloads.historyChecker.lastZxid();
         semaphore = sharedLimitHistory != null
-                ? DistributedSemaphore.on(client(), root + "/a", root + "/limit", most).start()
+                ? DistributedSemaphore.on(client(), root + "/a", root + "/limit", most)
+                        .start()
                 : DistributedSemaphore.on(client(), root + "/a", most);
     }
 

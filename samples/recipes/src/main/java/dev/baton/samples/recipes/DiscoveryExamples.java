@@ -102,7 +102,8 @@ final class DiscoveryExamples {
         // tag::payload[]
         ServiceInstance large = ServiceInstance.of("payments", "payments-7", "10.0.0.8", 8080)
                 .withPayload(new Machine(32), machineCodec); // for example JacksonCodec.of(mapper, Machine.class)
-        LoadBalancer largeOnly = payments.loadBalancer(LoadBalancingPolicy.roundRobin(),
+        LoadBalancer largeOnly = payments.loadBalancer(
+                LoadBalancingPolicy.roundRobin(),
                 OutlierOptions.DEFAULT,
                 instance -> instance.payload(machineCodec)
                         .filter(it -> it.cores() >= 16)

@@ -194,7 +194,8 @@ final class NodeRecipeExamples {
 
     void persistentNode() throws InterruptedException {
         // tag::persistentNode[]
-        PersistentNode address = PersistentNode.on(client, "/gateways/eu-1", "10.0.0.7".getBytes(UTF_8)).start();
+        PersistentNode address = PersistentNode.on(client, "/gateways/eu-1", "10.0.0.7".getBytes(UTF_8))
+                .start();
         address.awaitCreated(Duration.ofSeconds(10));
         address.setData("10.0.0.8".getBytes(UTF_8));
         address.close();
@@ -203,7 +204,8 @@ final class NodeRecipeExamples {
 
     void persistentNodes() throws InterruptedException {
         // tag::persistentNodes[]
-        try (PersistentNode mine = PersistentNode.sequential(client, "/workers/w-", "ready".getBytes(UTF_8)).start()) {
+        try (PersistentNode mine = PersistentNode.sequential(client, "/workers/w-", "ready".getBytes(UTF_8))
+                .start()) {
             mine.awaitCreated(Duration.ofSeconds(10));
             String path = mine.path(); // /workers/_c_<uuid>-w-0000000012
         }
@@ -213,7 +215,8 @@ final class NodeRecipeExamples {
     void persistentTtlNode() {
         // tag::persistentTtlNode[]
         PersistentNode owner = PersistentNode.withTtl(
-                client, "/shards/7/owner", "10.0.0.7".getBytes(UTF_8), Duration.ofMinutes(2)).start();
+                        client, "/shards/7/owner", "10.0.0.7".getBytes(UTF_8), Duration.ofMinutes(2))
+                .start();
         // end::persistentTtlNode[]
     }
 

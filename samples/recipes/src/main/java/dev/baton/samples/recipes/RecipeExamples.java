@@ -178,7 +178,8 @@ final class RecipeExamples {
 
     void semaphore() throws InterruptedException {
         // tag::semaphore[]
-        DistributedSemaphore reports = DistributedSemaphore.on(client, "/limits/reports", "/limits/reports-max", 3).start();
+        DistributedSemaphore reports = DistributedSemaphore.on(client, "/limits/reports", "/limits/reports-max", 3)
+                .start();
         try (LockHandle permits = reports.acquire(Duration.ofSeconds(10))) {
             store.read();
         }

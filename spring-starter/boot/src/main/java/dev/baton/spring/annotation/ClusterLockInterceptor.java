@@ -95,7 +95,8 @@ final class ClusterLockInterceptor implements MethodInterceptor {
         // this class has checked the transaction
         try (TransactionCheck.Suspension suspension = TransactionCheck.suspend();
                 ActiveLock.Wait wait = ActiveLock.await(path)) {
-            LockHandle handle = observations.acquire(path, () -> mutex(request).acquire(request.timeout()), one -> true);
+            LockHandle handle =
+                    observations.acquire(path, () -> mutex(request).acquire(request.timeout()), one -> true);
             return new Hold(holder, path, handle, observations.startHold(path, handle, null));
         } catch (BatonException e) {
             throw new LockNotAcquiredException(request.method(), path, e);

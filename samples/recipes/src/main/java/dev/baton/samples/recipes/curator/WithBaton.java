@@ -156,7 +156,8 @@ final class WithBaton {
 
     void persistentNode() throws InterruptedException {
         // tag::persistentNode[]
-        PersistentNode node = PersistentNode.on(client, "/shops/berlin", "open".getBytes(UTF_8)).start();
+        PersistentNode node = PersistentNode.on(client, "/shops/berlin", "open".getBytes(UTF_8))
+                .start();
         node.awaitCreated(Duration.ofSeconds(10));
         // end::persistentNode[]
         node.close();

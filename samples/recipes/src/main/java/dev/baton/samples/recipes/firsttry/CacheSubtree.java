@@ -9,12 +9,12 @@ import java.util.Optional;
 final class CacheSubtree {
     private CacheSubtree() {}
 
-  static void run(BatonClient client) throws Exception {
-    try (TreeCache cache = TreeCache.on(client, "/app")) {
-      cache.addListener(event -> System.out.println("changed: " + event));
-      cache.start();
-      Optional<CachedNode> node = cache.get("/app/a");
-      node.ifPresent(n -> System.out.println(new String(n.data(), StandardCharsets.UTF_8)));
+    static void run(BatonClient client) throws Exception {
+        try (TreeCache cache = TreeCache.on(client, "/app")) {
+            cache.addListener(event -> System.out.println("changed: " + event));
+            cache.start();
+            Optional<CachedNode> node = cache.get("/app/a");
+            node.ifPresent(n -> System.out.println(new String(n.data(), StandardCharsets.UTF_8)));
+        }
     }
-  }
 }
