@@ -47,7 +47,7 @@ final class DiscoveryExamples {
         // end::asynchronousCall[]
     }
 
-    void zones(ServiceView payments) {
+    void zones(ServiceView payments) throws InterruptedException {
         // tag::zones[]
         LoadBalancingPolicy near = LoadBalancingPolicy.zoneAware("eu-1a", 2, LoadBalancingPolicy.powerOfTwoChoices());
         OutlierOptions strict =
@@ -98,7 +98,7 @@ final class DiscoveryExamples {
         payments.close();
     }
 
-    void payload(DataCodec<Machine> machineCodec, ServiceView payments) {
+    void payload(DataCodec<Machine> machineCodec, ServiceView payments) throws InterruptedException {
         // tag::payload[]
         ServiceInstance large = ServiceInstance.of("payments", "payments-7", "10.0.0.8", 8080)
                 .withPayload(new Machine(32), machineCodec); // for example JacksonCodec.of(mapper, Machine.class)
