@@ -67,8 +67,8 @@ public final class ConnectionMetrics implements MeterBinder {
                             .tags(tags.and("state", state.name()))
                             .register(registry));
         }
-        client.addListener(change -> {
-            Counter counter = entered.get(change.current());
+        client.addConnectionStateListener(change -> {
+            Counter counter = entered.get(change.state());
             if (counter != null && !change.isInitial()) {
                 counter.increment();
             }
