@@ -47,12 +47,12 @@ final class DiscoveryExamples {
         // end::asynchronousCall[]
     }
 
-    void zones(ServiceView payments) {
+    void zones(ServiceView payments) throws InterruptedException {
         // tag::zones[]
         LoadBalancingPolicy near = LoadBalancingPolicy.zoneAware("eu-1a", 2, LoadBalancingPolicy.powerOfTwoChoices());
         OutlierOptions strict =
                 OutlierOptions.DEFAULT.withConsecutiveFailures(3).withMaxEjectedFraction(0.3);
-        LoadBalancer balancer = LoadBalancer.of(payments, near, strict);
+        LoadBalancer balancer = payments.loadBalancer(near, strict);
         // end::zones[]
         asynchronousCall(balancer);
     }
@@ -98,12 +98,11 @@ final class DiscoveryExamples {
         payments.close();
     }
 
-    void payload(DataCodec<Machine> machineCodec, ServiceView payments) {
+    void payload(DataCodec<Machine> machineCodec, ServiceView payments) throws InterruptedException {
         // tag::payload[]
         ServiceInstance large = ServiceInstance.of("payments", "payments-7", "10.0.0.8", 8080)
                 .withPayload(new Machine(32), machineCodec); // for example JacksonCodec.of(mapper, Machine.class)
-        LoadBalancer largeOnly = LoadBalancer.of(
-                payments,
+        LoadBalancer largeOnly = payments.loadBalancer(
                 LoadBalancingPolicy.roundRobin(),
                 OutlierOptions.DEFAULT,
                 instance -> instance.payload(machineCodec)
