@@ -9,19 +9,29 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates log files that are filled with zeros. A sync into allocated blocks costs half as much as a sync that lets the
- * file grow.
+ * Creates log files, and fills them with zeros while the load is light. A sync into allocated blocks costs half as much
+ * as a sync that lets the file grow. But the disk writes each block twice. So a file gets no zeros under heavy load,
+ * when many writes share each sync.
  *
- * <p>The log thread creates a small first file itself. Each further file is four times larger, up to the configured
- * size. A separate thread creates it while the previous file fills, so the log thread only renames it.
+ * <p>A separate thread creates the next file while the previous one fills, so the log thread only renames it. The file
+ * gets as many zeros as the light load has written so far. If no file is ready, the log thread creates a small one.
  *
- * <p>A snapshot can end a file before it is full. Then the next files get the size that was used, because further zeros
- * would be written without need.
+ * <p>Only the log thread calls the methods, except {@link #close}.
  */
 final class LogFileAllocator implements AutoCloseable {
     private static final int FIRST_BYTES = 1 << 20;
-    private static final int GROWTH = 4;
-    private static final int ZERO_BYTES = 1 << 18;
+
+    /** The load is light if a sync covers at most this number of bytes on average. */
+    private static final int LIGHT_BYTES_PER_SYNC_MAX = 8 << 10;
+
+    /** The allocator judges the load this many times while the smallest file fills. */
+    private static final int SAMPLES_PER_FILE = 4;
+
+    /**
+     * The size of one write of zeros. Linux keeps a larger write in one unit of its cache, a folio. It would then count
+     * the whole folio as written for each sync that changes a part of it.
+     */
+    private static final int PAGE_BYTES = 4096;
 
     /** The time after a failure until the allocator creates a file in advance again. */
     static final long RETRY_NANOS = 10_000_000_000L;
@@ -29,6 +39,7 @@ final class LogFileAllocator implements AutoCloseable {
     private final DataDir dir;
     private final FileOpener opener;
     private final long preallocBytes;
+    private final long firstBytes;
     private final Worker worker;
     private final LongSupplier clock;
     private volatile @Nullable Spare spare;
@@ -41,7 +52,14 @@ final class LogFileAllocator implements AutoCloseable {
     private volatile boolean failed;
 
     private volatile long failedNanos;
-    private long nextBytes;
+
+    /** The bytes that the log has got under light load, since the last heavy load or snapshot. 0 under heavy load. */
+    private long lightBytes;
+
+    /** The bytes and the syncs since the allocator has judged the load. */
+    private long sampleBytes;
+
+    private long sampleSyncs;
 
     /** A file that waits for its final name. */
     private record Spare(FileChannel channel, long size) {}
@@ -55,16 +73,17 @@ final class LogFileAllocator implements AutoCloseable {
         this.opener = dir.files();
         this.preallocBytes = preallocBytes;
         this.worker = worker;
-        this.nextBytes = Math.min(preallocBytes, FIRST_BYTES);
+        this.firstBytes = Math.min(preallocBytes, FIRST_BYTES);
+        this.lightBytes = firstBytes;
     }
 
-    /** Returns a file whose name contains the zxid. The name is durable. The log thread calls this method. */
+    /** Returns a file whose name contains the zxid. The name is durable. */
     Fresh begin(long zxid) throws IOException {
         Spare ready = spare;
         spare = null;
         Path tmp = ready == null ? dir.tmpLogFile() : dir.spareLogFile();
         if (ready == null) {
-            ready = prepare(tmp, Math.min(nextBytes, FIRST_BYTES));
+            ready = prepare(tmp, lightBytes == 0 ? 0 : firstBytes);
         } else {
             requested = false;
         }
@@ -74,18 +93,26 @@ final class LogFileAllocator implements AutoCloseable {
         return new Fresh(ready.channel, ready.size);
     }
 
-    /**
-     * Starts to create the next file in the background, unless that is in progress. The log thread calls this method.
-     */
+    /** Records that a sync has covered a number of bytes. */
+    void synced(long bytes) {
+        sampleBytes += bytes;
+        sampleSyncs++;
+        if (sampleBytes >= firstBytes / SAMPLES_PER_FILE) {
+            lightBytes = sampleBytes <= sampleSyncs * LIGHT_BYTES_PER_SYNC_MAX ? lightBytes + sampleBytes : 0;
+            sampleBytes = 0;
+            sampleSyncs = 0;
+        }
+    }
+
+    /** Starts to create the next file in the background, unless that is in progress or the load is heavy. */
     void prepareNext() {
         boolean again = failed && clock.getAsLong() - failedNanos >= RETRY_NANOS;
-        if (requested && !again || preallocBytes == 0) {
+        if (requested && !again || preallocBytes == 0 || lightBytes == 0) {
             return;
         }
         requested = true;
         failed = false;
-        nextBytes = Math.min(preallocBytes, nextBytes * GROWTH);
-        long bytes = nextBytes;
+        long bytes = Math.min(preallocBytes, Math.max(firstBytes, lightBytes));
         worker.execute(() -> {
             try {
                 spare = prepare(dir.spareLogFile(), bytes);
@@ -103,9 +130,9 @@ final class LogFileAllocator implements AutoCloseable {
         return spare != null;
     }
 
-    /** Adapts the size of the next files after a file ended before it was full. The log thread calls this method. */
-    void endedEarly(long end) {
-        nextBytes = Math.min(nextBytes, Math.max(FIRST_BYTES, end + end / 4) / GROWTH);
+    /** Begins with small files again. Otherwise each snapshot would end a large file whose zeros are not used. */
+    void rolled() {
+        lightBytes = Math.min(lightBytes, firstBytes);
     }
 
     /**
@@ -129,13 +156,14 @@ final class LogFileAllocator implements AutoCloseable {
         try {
             opener.restrict(path);
             writeFully(channel, LogFormat.header());
-            ByteBuffer zero = ByteBuffer.allocateDirect((int) Math.min(ZERO_BYTES, zeros));
-            for (long left = zeros; left > 0; left -= zero.limit()) {
-                zero.clear().limit((int) Math.min(zero.capacity(), left));
-                writeFully(channel, zero);
+            long size = LogFormat.HEADER_BYTES + zeros;
+            ByteBuffer page = ByteBuffer.allocateDirect(PAGE_BYTES);
+            for (long at = LogFormat.HEADER_BYTES; at < size; at += page.limit()) {
+                page.clear().limit((int) Math.min(PAGE_BYTES - at % PAGE_BYTES, size - at));
+                writeFully(channel, page);
             }
             channel.force(true);
-            return new Spare(channel, LogFormat.HEADER_BYTES + zeros);
+            return new Spare(channel, size);
         } catch (IOException | RuntimeException e) {
             // On a full disk the zeros would take the space that the records need.
             channel.close();

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Writes entries as records to the current log file. It collects records in a buffer and writes the buffer in large
  * parts. Nothing is durable before {@link #sync()}. Only the log thread uses this class.
  *
- * <p>While each sync covers few bytes, the writer fills the file with zeros in advance and begins the next file when it
- * is full. Under heavy load the file grows instead.
+ * <p>When the records have replaced all zeros of a file, the writer begins the next one. If the allocator has none
+ * ready, the file grows instead.
  *
  * <p>A {@link BatchEnd} follows the last record.
  */
@@ -21,14 +21,6 @@ final class LogWriter {
 
     private static final int BUFFER_BYTES_MAX = 1 << 20;
 
-    /**
-     * If a sync covers more bytes than this, allocated blocks save less time than it costs to write every block twice.
-     */
-    private static final int BYTES_PER_SYNC_MAX = 128 << 10;
-
-    /** Each sync has the weight 1 / 2^MEAN_SHIFT in the mean. */
-    private static final int MEAN_SHIFT = 4;
-
     private final LogFileAllocator allocator;
     private final boolean forceSync;
     private ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES_MIN);
@@ -37,7 +29,6 @@ final class LogWriter {
     private long position;
     private long size;
     private long unsyncedBytes;
-    private long meanBytesPerSync;
 
     /** Position after the last byte that a sync has made durable. */
     private long durableUpTo;
@@ -132,9 +123,9 @@ final class LogWriter {
             current().force(false);
             beginBatch();
         }
-        meanBytesPerSync += (unsyncedBytes - meanBytesPerSync) >> MEAN_SHIFT;
+        allocator.synced(unsyncedBytes);
         unsyncedBytes = 0;
-        if (position > size / 2 && meanBytesPerSync <= BYTES_PER_SYNC_MAX) {
+        if (position > size / 2) {
             allocator.prepareNext();
         }
         return true;
@@ -143,10 +134,8 @@ final class LogWriter {
     /** Ends the file. The next entry begins another one. */
     void roll() throws IOException {
         if (channel != null) {
-            if (position < size) {
-                allocator.endedEarly(position);
-            }
             finish();
+            allocator.rolled();
         }
     }
 

@@ -296,17 +296,18 @@ public final class OptionTable {
             "preAllocSize",
             OptionType.propertyInts(0, KIB_PER_GIB, "KiB"),
             65_536,
-            "Largest number of KiB that the server fills with zeros ahead of the end of a log file. With 0"
-                    + " the file grows with each write.");
+            "Largest number of KiB that the server fills with zeros ahead of the end of a log file. With 0,"
+                    + " and under heavy load, the file grows with each write.");
     public static final ServerOption<Integer> SNAP_COUNT = row(
             "snapCount",
             OptionType.propertyInts(2, Integer.MAX_VALUE, "transactions"),
-            100_000,
-            "Largest number of transactions between two snapshots.");
+            Integer.MAX_VALUE,
+            "Largest number of transactions between two snapshots. Below this limit, the sizes of the log and of the"
+                    + " data tree decide when the server takes a snapshot.");
     public static final ServerOption<Long> SNAP_SIZE_LIMIT = row(
             "snapSizeLimitInKb",
             OptionType.propertyLongs(0, Long.MAX_VALUE / 1024, "KiB"),
-            4_194_304L,
+            0L,
             "Largest size of the transaction log between two snapshots. 0 means no limit.");
     public static final ServerOption<String> SNAPSHOT_COMPRESSION = row(
             "snapshot.compression.method",

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LogFileAllocatorTest {
     private static final long MIB = 1 << 20;
     private static final long PREALLOC_BYTES = 20 * MIB;
+    private static final long LIGHT = 1 << 10;
 
     @TempDir
     Path dir;
@@ -39,29 +40,46 @@ class LogFileAllocatorTest {
     }
 
     @Test
-    void filesThatBecomeFullAreFollowedByLargerOnes() throws Exception {
+    void filesGrowWithWhatALightLoadHasWritten() throws Exception {
         assertThat(next()).isEqualTo(MIB);
+        sync(3 * MIB, LIGHT);
+        assertThat(next()).as("made before these syncs").isEqualTo(MIB);
+        sync(40 * MIB, LIGHT);
         assertThat(next()).isEqualTo(4 * MIB);
-        assertThat(next()).isEqualTo(16 * MIB);
-        assertThat(next()).isEqualTo(PREALLOC_BYTES);
         assertThat(next()).isEqualTo(PREALLOC_BYTES);
     }
 
     @Test
-    void filesThatAreEndedEarlyAreFollowedByOnesToThatMeasure() throws Exception {
-        next();
-        next();
-        next();
-        allocator.endedEarly(4 * MIB);
-        assertThat(next()).as("made before the early end").isEqualTo(PREALLOC_BYTES);
-        allocator.endedEarly(4 * MIB);
-        assertThat(next()).isEqualTo(5 * MIB);
-        allocator.endedEarly(4 * MIB);
-        assertThat(next()).isEqualTo(5 * MIB);
-        allocator.endedEarly(10);
-        assertThat(next()).isEqualTo(5 * MIB);
-        allocator.endedEarly(10);
+    void filesAreSmallAgainAfterARoll() throws Exception {
+        sync(3 * MIB, LIGHT);
+        allocator.rolled();
         assertThat(next()).isEqualTo(MIB);
+        assertThat(next()).isEqualTo(MIB);
+    }
+
+    @Test
+    void filesHaveNoZerosUnderHeavyLoadEvenIfMostSyncsAreSmall() throws Exception {
+        sync(3 * MIB, LIGHT);
+        for (int i = 0; i < 100; i++) {
+            sync(64 << 10, 64 << 10);
+            sync(4 * LIGHT, LIGHT);
+        }
+        allocator.rolled();
+        allocator.prepareNext();
+        awaitWorker();
+        assertThat(allocator.hasSpare()).isFalse();
+        LogFileAllocator.Fresh fresh = allocator.begin(++zxid);
+        assertThat(fresh.channel().size()).isEqualTo(LogFormat.HEADER_BYTES);
+        allocator.finish(fresh.channel(), LogFormat.HEADER_BYTES);
+
+        sync(MIB / 2, LIGHT);
+        assertThat(next()).as("the load is light again").isEqualTo(MIB);
+    }
+
+    private void sync(long bytes, long bytesPerSync) {
+        for (long done = 0; done < bytes; done += bytesPerSync) {
+            allocator.synced(bytesPerSync);
+        }
     }
 
     /** An earlier version never created files in advance again after one failure. */

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotScheduler {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long NEVER = Long.MAX_VALUE;
+    private static final int SHARE_STEPS = 1000;
 
     /** The time from a failed snapshot to the next one. */
     private static final long RETRY_NANOS = 10_000 * NANOS_PER_MILLI;
@@ -24,8 +25,9 @@ final class SnapshotScheduler {
     private long seed;
     private long txnsSince;
     private long bytesSince;
-    private long txnThreshold;
-    private long byteThreshold;
+
+    /** The part of the policy's thresholds at which the next snapshot is due. */
+    private double share;
 
     /** Whether the disk has no snapshot that recovery can begin with, or the last attempt failed. */
     private boolean missing;
@@ -53,7 +55,7 @@ final class SnapshotScheduler {
         // A server cannot recover from a log without any snapshot, so the first snapshot does not wait for the
         // thresholds.
         this.missing = state.snapshotZxid() == RecoveredState.NO_SNAPSHOT;
-        drawThresholds();
+        drawShare();
     }
 
     /** Schedules the first purge for the first turn, so that a restart frees a full disk. */
@@ -93,10 +95,7 @@ final class SnapshotScheduler {
      * committed changes.
      */
     void beginIfDue() {
-        boolean due = missing
-                || requested
-                || txnThreshold > 0 && txnsSince >= txnThreshold
-                || byteThreshold > 0 && bytesSince >= byteThreshold;
+        boolean due = missing || requested || policy.isDue(txnsSince, bytesSince, context.tree, share);
         if (!due || open) {
             return;
         }
@@ -112,7 +111,7 @@ final class SnapshotScheduler {
         retryNanos = NEVER;
         txnsSince = 0;
         bytesSince = 0;
-        drawThresholds();
+        drawShare();
         long zxid = snapshotter.zxid();
         context.out.add(new StorageOp.SnapshotBegin(zxid));
         context.out.report(events -> events.snapshotBegun(zxid));
@@ -188,19 +187,11 @@ final class SnapshotScheduler {
         Verify.that(bytes <= policy.oldStateBytesMax(), "old state has a limit", bytes, policy.oldStateBytesMax());
     }
 
-    /** Draws the thresholds between half and all of the configured values. */
-    private void drawThresholds() {
-        txnThreshold = between(policy.txnCount());
-        byteThreshold = between(policy.logBytes());
-    }
-
-    private long between(long full) {
-        if (full <= 1) {
-            return full;
-        }
+    /** Draws a share from 0.5 to less than 1. */
+    private void drawShare() {
         seed += 0x9E3779B97F4A7C15L;
         long mixed = (seed ^ seed >>> 30) * 0xBF58476D1CE4E5B9L;
         mixed = (mixed ^ mixed >>> 27) * 0x94D049BB133111EBL;
-        return full / 2 + Math.floorMod(mixed ^ mixed >>> 31, full - full / 2);
+        share = (SHARE_STEPS + Math.floorMod(mixed ^ mixed >>> 31, SHARE_STEPS)) / (2.0 * SHARE_STEPS);
     }
 }

@@ -6,6 +6,7 @@ import dev.baton.data.Acl;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeListener;
+import dev.baton.server.txn.CreateTxn;
 import dev.baton.server.txn.DeleteTxn;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
@@ -53,7 +54,36 @@ class SnapshotTest {
     void snapshotsComeByBytesOfLogToo() {
         TestServer server = withSnapshot(new SnapshotPolicy(0, 10_000, 3, 0));
         TestClient client = server.connect();
-        assertThat(untilSnapshot(server, client)).isBetween(20, 140);
+        int entryBytes = 58;
+        assertThat(untilSnapshot(server, client) * entryBytes).isBetween(5_000 - entryBytes, 10_000 + entryBytes);
+    }
+
+    @Test
+    void aSmallTreeGetsASnapshotAfterTheSmallestCostOfLog() {
+        TestServer server = withSnapshot(new SnapshotPolicy(0, 0, 3, 0, 1 << 20, 110_000));
+        assertThat(untilSnapshot(server, server.connect())).isBetween(48, 102);
+    }
+
+    @Test
+    void aTreeWithManyZnodesWaitsForALongerLog() {
+        assertThat(untilSnapshotOfTree(2_000, 0)).isBetween(450, 1_000);
+    }
+
+    @Test
+    void aTreeWithMuchDataWaitsForALongerLog() {
+        assertThat(untilSnapshotOfTree(10, 100_000)).isBetween(450, 1_000);
+    }
+
+    private static int untilSnapshotOfTree(int znodes, int dataBytes) {
+        DataTree tree = new DataTree();
+        for (int i = 0; i < znodes; i++) {
+            CreateTxn create = new CreateTxn("/n" + i, new byte[dataBytes], Acl.OPEN, false, i + 1);
+            tree.apply(new TxnHeader(0, 0, 0, 0, TxnType.CREATE), create, TreeListener.NONE);
+        }
+        TestServer server = new TestServer(
+                TestServer.config().withSnapshots(new SnapshotPolicy(0, 0, 3, 0, 1 << 20, 110_000)),
+                new RecoveredState(tree, 0, 0, 0, 0, 0));
+        return untilSnapshot(server, server.connect());
     }
 
     @Test

@@ -214,6 +214,12 @@ public record SimOptions(
         return majority;
     }
 
+    /** Returns a policy with a snapshot after about {@code every} transactions, by their number or by their cost. */
+    private static SnapshotPolicy snapshots(int every, long purgeMillis) {
+        int txnCount = every % 2 == 0 ? every : 0;
+        return new SnapshotPolicy(txnCount, 0, 3, purgeMillis, 20L * every, 1200L * every);
+    }
+
     private static List<ServerConfig> nodes(SeededRandom random, EnsembleConfig ensembleConfig, int count, long tick) {
         long tickNanos = tick * SimContext.MILLI;
         ElectionSettings election = new ElectionSettings(tickNanos / 5, tickNanos / 5, tickNanos * 8, random.oneIn(2));
@@ -234,7 +240,7 @@ public record SimOptions(
             nodes.add(ServerConfig.standalone(SessionPasswords.apacheCompatible())
                     .withSessions(SessionPolicy.ofTick((int) tick))
                     .withFeatures(new ServerConfig.Features(true, false, false).withReadOnlyMode())
-                    .withSnapshots(new SnapshotPolicy(snapshotEvery, 0, 3, purge, 20L * snapshotEvery))
+                    .withSnapshots(snapshots(snapshotEvery, purge))
                     .withLimits(limits)
                     .withSeed(random.nextLong())
                     .withEnsemble(zab));
