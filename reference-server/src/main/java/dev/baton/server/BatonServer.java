@@ -214,6 +214,7 @@ public final class BatonServer implements AutoCloseable {
             throw e;
         }
         info.serving(acceptor);
+        eventLoop.executor().execute(() -> driver.sampleRegularly(info::syncMicros));
         if (tls != null) {
             new CertificateMonitor(tls.material(), options.get(SecurityOptions.KEY_STORE), eventLoop, driver).start();
         }

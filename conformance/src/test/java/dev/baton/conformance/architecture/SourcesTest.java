@@ -52,11 +52,11 @@ class SourcesTest {
         "recipes, 26155",
         "client-bindings, 426",
         "spring-starter, 7428",
-        "server-core, 25292",
-        "reference-server, 26718",
+        "server-core, 25738",
+        "reference-server, 26829",
         "cli, 8019",
         "testing, 6728",
-        "simulation, 16351",
+        "simulation, 16353",
         "benchmarks, 6429"
     })
     void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {

@@ -6,6 +6,7 @@ import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerEvents;
 import dev.baton.server.statemachine.ServerOutbox;
 import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.statemachine.Trends;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.Storage;
 import dev.baton.server.zab.EnsembleConfigChange;
@@ -68,6 +69,7 @@ public final class ServerDriver {
     private long turnNanos;
     private long armedNanos = NOT_ARMED;
     private @Nullable ScheduledFuture<?> timer;
+    private @Nullable ScheduledFuture<?> sampleTimer;
     private boolean backgroundArmed;
 
     /**
@@ -147,11 +149,30 @@ public final class ServerDriver {
     }
 
     /**
+     * Takes a sample for the {@link Trends} at the end of each interval, until the driver stops.
+     *
+     * @param syncMicros returns the argument of {@link Server#sample}
+     */
+    public void sampleRegularly(LongSupplier syncMicros) {
+        Runnable sample = () -> {
+            input(machine -> machine.sample(syncMicros.getAsLong()));
+            sampleRegularly(syncMicros);
+        };
+        if (!stopped) {
+            sampleTimer = executor.schedule(
+                    sample, Trends.millisUntilSample(clock.currentTimeMillis()), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /**
      * Accepts no further event and publishes no further output. The storage still executes the operations that it has
      * received.
      */
     public void stop() {
         stopped = true;
+        if (sampleTimer != null) {
+            sampleTimer.cancel(false);
+        }
         if (timer != null) {
             timer.cancel(false);
         }

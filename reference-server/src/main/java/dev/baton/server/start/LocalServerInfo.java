@@ -28,11 +28,13 @@ import dev.baton.server.statemachine.ServerEvents;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.StartTimes;
+import dev.baton.server.zab.PeerMessage;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -114,6 +116,12 @@ public final class LocalServerInfo implements ServerInfo {
     /** Sets the acceptor after it has bound its port. */
     public void serving(ClientAcceptor clients) {
         acceptor = clients;
+    }
+
+    /** Returns the 99th percentile of the recent syncs of the log, as {@link Server#sample} needs it. */
+    public long syncMicros() {
+        ServerView.Summary millis = logSyncTimes();
+        return millis.count() == 0 ? PeerMessage.Sample.NONE : TimeUnit.MILLISECONDS.toMicros(millis.p99());
     }
 
     private int clientPort() {

@@ -3,6 +3,7 @@ package dev.baton.server.statemachine;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.LearnerStatus;
+import dev.baton.server.zab.PeerMessage.StateChange.State;
 import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.TransitionReason;
 import dev.baton.server.zab.ZabMachine;
@@ -65,6 +66,7 @@ final class MemberMonitor {
     private final long leaderSilenceNanos;
     private final ServerContext context;
     private final ZabMachine zab;
+    private final Trends trends;
     private final SortedMap<Long, Peer> peers = new TreeMap<>();
     private RoleChange role = RoleChange.START;
     private boolean hasServed;
@@ -78,7 +80,8 @@ final class MemberMonitor {
     private long leaderHeardNanos;
     private long nextReportNanos;
 
-    MemberMonitor(ServerContext context) {
+    MemberMonitor(ServerContext context, Trends trends) {
+        this.trends = trends;
         this.context = context;
         this.zab = context.zab;
         this.self = zab.self();
@@ -270,9 +273,18 @@ final class MemberMonitor {
     private void lose(long member, String reason) {
         peer(member).change(true, context.nowNanos);
         peer(member).lastProblem = reason;
+        trends.observed(member, State.LOST, reason.equals(NO_ANSWER) ? silentNanos(member) : 0);
         String address = addressOf(member);
         ServerEvents.Quorum quorum = quorum();
         context.out.report(events -> events.memberLost(member, address, reason, quorum));
+    }
+
+    private long silentNanos(long member) {
+        if (isLearning()) {
+            return context.nowNanos - leaderHeardNanos;
+        }
+        LearnerStatus learner = learners().get(member);
+        return learner == null ? 0 : learner.silentNanos();
     }
 
     private void reportReachable(long member, Peer peer, @Nullable LearnerStatus learner) {
@@ -284,6 +296,7 @@ final class MemberMonitor {
                 : new ServerEvents.Synchronisation(
                         learner.sync(), learner.missingCount(), learner.syncNanos() / NANOS_PER_MILLI);
         peer.change(false, context.nowNanos);
+        trends.observed(member, State.RETURNED, 0);
         String address = addressOf(member);
         ServerEvents.Quorum quorum = quorum();
         context.out.report(events -> events.memberReturned(member, address, lostNanos / NANOS_PER_MILLI, sync, quorum));

@@ -52,6 +52,7 @@ public final class Server implements PeerListener {
 
     private final ServerContext context;
     private final ZabMachine zab;
+    private final Trends trends;
     private final MemberMonitor monitor;
     private final ClientService service;
     private final TreeSender treeSender;
@@ -73,12 +74,13 @@ public final class Server implements PeerListener {
     public Server(ServerConfig config, RecoveredState state) {
         context = new ServerContext(config, state);
         zab = context.zab;
-        monitor = new MemberMonitor(context);
+        trends = new Trends(context);
+        monitor = new MemberMonitor(context, trends);
         service = new ClientService(context, state, monitor);
         treeSender =
                 new TreeSender(context.out, context.tree, config.snapshots().oldStateBytesMax());
         entries = new EntryValidator(config.features().reconfig());
-        view = new ServerView(context, service, monitor);
+        view = new ServerView(context, service, monitor, trends);
         shown = context.zabConfig.ensembleConfig();
     }
 
@@ -345,7 +347,14 @@ public final class Server implements PeerListener {
             service.sessionManager.touch(request.sessionId());
         }
         if (zab.received(peer, message) && context.isServing()) {
-            service.received(peer, message);
+            if (message instanceof PeerMessage.Sample || message instanceof PeerMessage.StateChange) {
+                trends.received(peer, message);
+            } else {
+                service.received(peer, message);
+            }
+        }
+        if (message instanceof PeerMessage.Ping || message instanceof PeerMessage.Pong) {
+            trends.inform(peer);
         }
         takeResultsAndResume();
     }
@@ -385,11 +394,21 @@ public final class Server implements PeerListener {
     /** Drops the snapshot and the waiting requests of a learner whose connection has closed. */
     private void forget(long learner) {
         treeSender.forget(learner);
+        trends.forget(learner);
         service.proposer.forget(learner);
         service.sessionManager.forget(learner);
     }
 
     // ---- operators ----
+
+    /**
+     * Takes a sample for the {@link Trends}. The driver calls this method after {@link Trends#millisUntilSample}.
+     *
+     * @param syncMicros the 99th percentile of the recent disk syncs, or {@link PeerMessage.Sample#NONE}
+     */
+    public void sample(long syncMicros) {
+        trends.sample(syncMicros);
+    }
 
     /** Ends a session as if it had expired. Ignores an unknown session. */
     public void expire(long sessionId) {
@@ -488,6 +507,7 @@ public final class Server implements PeerListener {
         context.role = next;
         context.memberCounters.role(next, context.nowNanos);
         monitor.roleChanged(next);
+        trends.roleChanged(next);
         if (context.mode != Mode.NOT_SERVING) {
             boolean moved = context.isServing() && next.reason() == TransitionReason.LEADER_MOVED && !looking;
             context.mode = Mode.NOT_SERVING;

@@ -12,6 +12,7 @@ final class ServerCounters {
     private static final int DIGEST_INTERVAL_MASK = 127;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final long NANOS_PER_MICRO = 1_000;
 
     long readCount;
     long writeCount;
@@ -36,6 +37,11 @@ final class ServerCounters {
     long ensembleRefusedCount;
     long ensembleUncheckedCount;
     final SizeMeter proposalSizes = new SizeMeter();
+
+    /** The latencies since the last sample of {@link Trends}. */
+    final DurationSummary sampledReadMicros = new DurationSummary();
+
+    final DurationSummary sampledWriteMicros = new DurationSummary();
 
     /** A reset of the server's statistics sets the following ones to 0. */
     long receivedCount;
@@ -67,6 +73,7 @@ final class ServerCounters {
     void answered(boolean update, long nanos) {
         latency.record(nanos);
         (update ? updateMillis : readMillis).record(nanos / NANOS_PER_MILLI);
+        (update ? sampledWriteMicros : sampledReadMicros).record(nanos / NANOS_PER_MICRO);
     }
 
     /** Records the number of watchers that receive an event. */

@@ -318,14 +318,16 @@ public final class ServerView {
     private final ServerContext context;
     private final ClientService service;
     private final MemberMonitor monitor;
+    private final Trends trends;
     private final ZabMachine zab;
     private final DataTree tree;
     private final ServerCounters counters;
 
-    ServerView(ServerContext context, ClientService service, MemberMonitor monitor) {
+    ServerView(ServerContext context, ClientService service, MemberMonitor monitor, Trends trends) {
         this.context = context;
         this.service = service;
         this.monitor = monitor;
+        this.trends = trends;
         this.zab = context.zab;
         this.tree = context.tree;
         this.counters = context.counters;
@@ -395,6 +397,11 @@ public final class ServerView {
     /** Returns the other members of the ensemble, by their numbers. A standalone server has none. */
     public List<MemberStatus> members() {
         return monitor.view();
+    }
+
+    /** Returns the recent past of all members. */
+    public Trends trends() {
+        return trends;
     }
 
     /** Returns whether this member leads and refuses clients because of {@code leaderServes=no}. */

@@ -110,6 +110,10 @@ final class FollowingState implements RoleState {
         return master;
     }
 
+    boolean exchangesTrends() {
+        return stage == Stage.SERVING && PeerFeatures.has(leaderFeatures, PeerFeatures.TRENDS);
+    }
+
     @Nullable
     ObserverMaster observerMaster() {
         return observerMaster;
@@ -264,7 +268,10 @@ final class FollowingState implements RoleState {
                     + Zxid.format(context.log.last()));
             context.leave(TransitionReason.PROTOCOL_VIOLATION);
         }
-        return allowed && message.kind() == PeerMessage.Kind.REVALIDATED;
+        return switch (message.kind()) {
+            case REVALIDATED, SAMPLE, STATE_CHANGE -> allowed;
+            default -> false;
+        };
     }
 
     private boolean onLeaderInfo(PeerMessage.LeaderInfo info) {
@@ -519,6 +526,7 @@ final class FollowingState implements RoleState {
                 yield true;
             }
             case REVALIDATED, NEW_LEADER, UP_TO_DATE -> true;
+            case SAMPLE, STATE_CHANGE -> exchangesTrends();
             default -> false;
         };
     }

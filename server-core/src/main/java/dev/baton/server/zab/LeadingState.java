@@ -172,6 +172,7 @@ final class LeadingState implements RoleState {
             case ACK -> onAck(nowNanos, learner, ((PeerMessage.Ack) message).zxid());
             case PONG -> readIndex.onPong(learner);
             case REQUEST, REVALIDATE -> learner.isSynced();
+            case SAMPLE, STATE_CHANGE -> learner.exchangesTrends();
             default -> false;
         };
         if (!allowed) {
@@ -189,7 +190,7 @@ final class LeadingState implements RoleState {
         return switch (message.kind()) {
             case REQUEST -> !((PeerMessage.Request) message).isSync();
             case PONG -> !((PeerMessage.Pong) message).touched().isEmpty();
-            case REVALIDATE -> true;
+            case REVALIDATE, SAMPLE, STATE_CHANGE -> true;
             default -> false;
         };
     }

@@ -136,6 +136,10 @@ final class LearnerProgress {
         return stage.compareTo(Stage.SYNCED) >= 0;
     }
 
+    boolean exchangesTrends() {
+        return stage == Stage.SERVING && PeerFeatures.has(features, PeerFeatures.TRENDS);
+    }
+
     boolean newLeaderSent() {
         return stage.compareTo(Stage.NEWLEADER_SENT) >= 0;
     }

@@ -59,6 +59,7 @@ final class ObserverMaster {
             case ACK_EPOCH -> onAckEpoch(observer, (PeerMessage.AckEpoch) message);
             case ACK -> onNewLeaderAck(nowNanos, observer, ((PeerMessage.Ack) message).zxid());
             case PONG, REQUEST, REVALIDATE -> observer.isSynced();
+            case SAMPLE, STATE_CHANGE -> observer.exchangesTrends();
             default -> false;
         };
         if (!allowed) {

@@ -35,9 +35,12 @@ public final class PeerFeatures {
     /** The member adds to its votes how far the histories of the voters have reached. */
     public static final int HISTORY_REPORTS = 32;
 
+    /** The member exchanges {@link PeerMessage.Sample} and {@link PeerMessage.StateChange} while it serves. */
+    public static final int TRENDS = 64;
+
     /** All features of this version. */
     public static final int ALL =
-            CUMULATIVE | SNAPSHOT_ON_DEMAND | ENSEMBLE_ID | MEMBER_LISTS | NAMED_LEADER | HISTORY_REPORTS;
+            CUMULATIVE | SNAPSHOT_ON_DEMAND | ENSEMBLE_ID | MEMBER_LISTS | NAMED_LEADER | HISTORY_REPORTS | TRENDS;
 
     private PeerFeatures() {}
 

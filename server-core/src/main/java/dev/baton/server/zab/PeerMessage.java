@@ -7,6 +7,7 @@ import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +39,9 @@ public sealed interface PeerMessage {
         REQUEST,
         SYNC,
         REVALIDATE,
-        REVALIDATED
+        REVALIDATED,
+        SAMPLE,
+        STATE_CHANGE
     }
 
     /** Returns the type of this message. */
@@ -322,6 +325,55 @@ public sealed interface PeerMessage {
         @Override
         public Kind kind() {
             return Kind.REVALIDATED;
+        }
+    }
+
+    /**
+     * Both directions, with {@link PeerFeatures#TRENDS}: the figures of a member for one interval.
+     *
+     * @param wallMillis the end of the interval, by the clock of that member
+     * @param requestCount the requests that it has answered
+     * @param readMicros the 99th percentile of its reads, or {@link #NONE}; the same for its writes and its disk syncs
+     * @param lags the transactions that each of its learners lacks
+     */
+    record Sample(
+            long member,
+            long wallMillis,
+            long requestCount,
+            long readMicros,
+            long writeMicros,
+            long syncMicros,
+            int connectionCount,
+            SortedMap<Long, Long> lags)
+            implements PeerMessage {
+        /** The percentile of an interval without such work. */
+        public static final long NONE = -1;
+
+        @Override
+        public Kind kind() {
+            return Kind.SAMPLE;
+        }
+    }
+
+    /**
+     * Both directions, with {@link PeerFeatures#TRENDS}: a member is in a new state.
+     *
+     * @param leader the leader of that member, or {@link RoleChange#NO_LEADER}
+     */
+    record StateChange(long member, long wallMillis, State state, long leader) implements PeerMessage {
+        /** The states. Their order is part of the protocol. A member reports all but the last two about itself. */
+        public enum State {
+            ELECTION,
+            SYNCHRONIZATION,
+            FOLLOWING,
+            LEADING,
+            LOST,
+            RETURNED
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.STATE_CHANGE;
         }
     }
 }

@@ -158,7 +158,7 @@ public final class ZabMachine {
      * member.
      *
      * @return whether the server must act on it. These messages are forwarded writes, revalidations of sessions with
-     *     their replies, and sessions in a {@link PeerMessage.Pong}
+     *     their replies, sessions in a {@link PeerMessage.Pong}, samples and changes of state
      */
     public boolean received(long peer, PeerMessage message) {
         boolean forServer = false;
@@ -255,6 +255,23 @@ public final class ZabMachine {
         if (found != null && found.isSynced()) {
             context.send(learner, message);
         }
+    }
+
+    /** Sends a sample or a change of state to a peer. Drops it unless {@link #takesTrends} is true. */
+    public void sendTrend(long peer, PeerMessage entry) {
+        if (takesTrends(peer)) {
+            context.send(peer, entry);
+        }
+    }
+
+    /** Returns whether a peer has announced {@link PeerFeatures#TRENDS}, and its connection serves and has room. */
+    public boolean takesTrends(long peer) {
+        if (role instanceof FollowingState following && following.master() == peer) {
+            return following.exchangesTrends();
+        }
+        ConnectedLearners all = connectedLearners();
+        LearnerProgress found = all == null ? null : all.find(peer);
+        return found != null && found.exchangesTrends() && !found.congested;
     }
 
     /** Records sessions whose clients this learner has heard. The leader receives them with the next reply to a ping. */

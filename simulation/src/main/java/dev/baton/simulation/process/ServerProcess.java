@@ -14,6 +14,7 @@ import dev.baton.server.net.peer.PeerSecurity;
 import dev.baton.server.net.peer.PeerSettings;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerConfig;
+import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
@@ -105,6 +106,7 @@ final class ServerProcess {
                 : peers.bind(new Endpoint("", Network.ELECTION_PORT), new Endpoint("", Network.QUORUM_PORT));
         ports.thenRun(() -> {
                     driver.start();
+                    driver.sampleRegularly(() -> PeerMessage.Sample.NONE);
                     if (peers != null) {
                         peers.start();
                         if (observerMasterPort != 0) {

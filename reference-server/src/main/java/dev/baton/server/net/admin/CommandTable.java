@@ -79,6 +79,7 @@ public final class CommandTable {
             AdminCommand.of("settings", OPEN, c -> c.info().settings(), Setting::json),
             AdminCommand.of("slow", SESSIONS, c -> c.info().events().slowWrites(), EventRecorder::slowJson),
             AdminCommand.of("events", OPEN, c -> c.info().events().history(), EventRecorder::historyJson),
+            AdminCommand.of("trends", OPEN, c -> c.view().trends().view(), TrendCommands::json),
             AdminCommand.of("locks", ZNODES, ZnodeCommands::participants, ZnodeCommands::locksJson),
             AdminCommand.of("znode", ZNODES, ZnodeCommands::znode, ZnodeCommands::json),
             AdminCommand.ofFuture("history", ZNODES, HistoryCommands::history, HistoryCommands::answer),

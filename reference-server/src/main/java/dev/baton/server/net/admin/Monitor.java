@@ -231,6 +231,7 @@ final class Monitor {
                         own.add(Metric.summary("ack_latency", times).labelled("key", Long.toString(voter))));
         own.add(Metric.gauge("baton_info", 1).labelled("version", context.info().version()));
         own.add(Metric.gauge("baton_ready", ensemble.isReady() ? 1 : 0));
+        own.addAll(TrendCommands.metrics(context.view().trends().last()));
         addStages(own, context.view().writeStages());
         own.add(Metric.counter(
                 "baton_snapshots_failed_total", context.info().events().failedSnapshotCount()));

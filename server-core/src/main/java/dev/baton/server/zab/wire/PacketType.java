@@ -22,7 +22,10 @@ enum PacketType {
     OBSERVER_INFO(16),
     LEADER_INFO(17),
     ACK_EPOCH(18),
-    INFORM_AND_ACTIVATE(19);
+    INFORM_AND_ACTIVATE(19),
+    // Only Baton has the following types. Their numbers leave room for those of later versions of Apache ZooKeeper.
+    SAMPLE(1001),
+    STATE_CHANGE(1002);
 
     private static final PacketType[] ALL = values();
 
@@ -37,6 +40,11 @@ enum PacketType {
     }
 
     static @Nullable PacketType of(int code) {
-        return code >= 1 && code <= ALL.length ? ALL[code - 1] : null;
+        for (PacketType type : ALL) {
+            if (type.code == code) {
+                return type;
+            }
+        }
+        return null;
     }
 }

@@ -12,6 +12,8 @@ import dev.baton.wire.io.WireWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,7 @@ public final class QuorumCodec {
     private static final long NO_ZXID = -1;
     private static final int TOUCH_BYTES = Long.BYTES + Integer.BYTES;
     private static final int REVALIDATED_BYTES = Long.BYTES + 1;
+    private static final List<PeerMessage.StateChange.State> STATES = List.of(PeerMessage.StateChange.State.values());
 
     /**
      * Marks the beginning of Baton's feature bits. Other bytes after a handshake record belong to other
@@ -63,6 +66,8 @@ public final class QuorumCodec {
             case SYNC -> withoutData(PacketType.SYNC, 0, out);
             case REVALIDATE -> revalidate((PeerMessage.Revalidate) message, out);
             case REVALIDATED -> revalidated((PeerMessage.Revalidated) message, out);
+            case SAMPLE -> sample((PeerMessage.Sample) message, out);
+            case STATE_CHANGE -> stateChange((PeerMessage.StateChange) message, out);
         }
     }
 
@@ -104,6 +109,8 @@ public final class QuorumCodec {
             case LEADER_INFO -> readLeaderInfo(zxid, reader(type, data));
             case ACK_EPOCH -> new PeerMessage.AckEpoch(reader(type, data).readInt(), zxid);
             case INFORM_AND_ACTIVATE -> readInformAndActivate(zxid, reader(type, data));
+            case SAMPLE -> readSample(reader(type, data));
+            case STATE_CHANGE -> readStateChange(reader(type, data));
         };
     }
 
@@ -301,5 +308,64 @@ public final class QuorumCodec {
         return in.remaining() == REVALIDATED_BYTES
                 ? new PeerMessage.Revalidated(in.readLong(), in.readBoolean())
                 : new PeerMessage.Revalidate(in.readLong(), in.readInt());
+    }
+
+    private static void sample(PeerMessage.Sample sample, WireWriter out) {
+        begin(PacketType.SAMPLE, NO_ZXID, out);
+        int mark = out.beginFrame();
+        out.writeLong(sample.member());
+        out.writeLong(sample.wallMillis());
+        out.writeLong(sample.requestCount());
+        out.writeLong(sample.readMicros());
+        out.writeLong(sample.writeMicros());
+        out.writeLong(sample.syncMicros());
+        out.writeInt(sample.connectionCount());
+        sample.lags().forEach((learner, lag) -> {
+            out.writeLong(learner);
+            out.writeLong(lag);
+        });
+        out.endFrame(mark);
+        noIdentities(out);
+    }
+
+    private static PeerMessage readSample(WireReader in) {
+        return new PeerMessage.Sample(
+                in.readLong(),
+                in.readLong(),
+                in.readLong(),
+                in.readLong(),
+                in.readLong(),
+                in.readLong(),
+                in.readInt(),
+                readLags(in));
+    }
+
+    private static SortedMap<Long, Long> readLags(WireReader in) {
+        SortedMap<Long, Long> lags = new TreeMap<>();
+        while (in.remaining() > 0) {
+            lags.put(in.readLong(), in.readLong());
+        }
+        return lags;
+    }
+
+    private static void stateChange(PeerMessage.StateChange change, WireWriter out) {
+        begin(PacketType.STATE_CHANGE, NO_ZXID, out);
+        int mark = out.beginFrame();
+        out.writeLong(change.member());
+        out.writeLong(change.wallMillis());
+        out.writeInt(STATES.indexOf(change.state()));
+        out.writeLong(change.leader());
+        out.endFrame(mark);
+        noIdentities(out);
+    }
+
+    private static PeerMessage readStateChange(WireReader in) {
+        long member = in.readLong();
+        long wallMillis = in.readLong();
+        int state = in.readInt();
+        if (state < 0 || state >= STATES.size()) {
+            throw new MalformedRecordException("STATE_CHANGE with the state " + state);
+        }
+        return new PeerMessage.StateChange(member, wallMillis, STATES.get(state), in.readLong());
     }
 }

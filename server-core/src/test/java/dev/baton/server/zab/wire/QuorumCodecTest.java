@@ -16,6 +16,8 @@ import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,8 @@ class QuorumCodecTest {
     void featuresTravelBehindTheHandshakeRecords() {
         assertRoundTrip(new PeerMessage.LearnerInfo(false, EPOCH_2, 3, 0x10000, 7, PeerFeatures.CUMULATIVE));
         assertRoundTrip(new PeerMessage.LeaderInfo(EPOCH_2, 0x10000, PeerFeatures.CUMULATIVE));
+        assertRoundTrip(new PeerMessage.Sample(1, 2, 3, 4, 5, 6, 7, new TreeMap<>(Map.of(8L, 9L))));
+        assertRoundTrip(new PeerMessage.StateChange(1, 2, PeerMessage.StateChange.State.RETURNED, 3));
     }
 
     @Test

@@ -1,0 +1,239 @@
+package dev.baton.server.statemachine;
+
+import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.PeerMessage.Sample;
+import dev.baton.server.zab.PeerMessage.StateChange;
+import dev.baton.server.zab.PeerMessage.StateChange.State;
+import dev.baton.server.zab.RoleChange;
+import dev.baton.server.zab.ZabMachine;
+import dev.baton.server.zab.election.PeerState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The recent past of all members, for operators: a sample for each 10 seconds of 30 minutes, and the last changes of
+ * state. The memory for a member is fixed.
+ *
+ * <p>Each member passes what is new to it to its other quorum connections. These form a tree around the leader, so each
+ * entry reaches each member once. A new connection receives the older entries with its first ping, when the fail-over
+ * has ended. So a restarted member gets its own past back.
+ *
+ * <p>This class only observes. No decision of the protocol depends on it.
+ */
+public final class Trends {
+    /** The time between two samples. All members take them when their wall clocks show a multiple of it. */
+    public static final long INTERVAL_MILLIS = 10_000;
+
+    /** The number of samples of a member. */
+    public static final int SAMPLE_COUNT = 180;
+
+    private static final int CHANGES_MAX = 64;
+
+    /** The timer of a sample may fire this much before the wall clock has reached its time. */
+    private static final long EARLY_MILLIS_MAX = 500;
+
+    /** Entries from a clock that is further ahead would displace the correct ones. */
+    private static final long AHEAD_MILLIS_MAX = 60_000;
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    /** The samples and the changes of one member, oldest first. */
+    public record Member(long id, List<Sample> samples, List<StateChange> changes) {}
+
+    /** The entries about one member. */
+    private static final class Entries {
+        private final @Nullable Sample[] ring = new Sample[SAMPLE_COUNT];
+        private final NavigableMap<Long, StateChange> changes = new TreeMap<>();
+    }
+
+    private final ServerContext context;
+    private final ZabMachine zab;
+    private final SortedMap<Long, Entries> members = new TreeMap<>();
+
+    /** The peers whose present connection has received the older entries. */
+    private final SortedSet<Long> informed = new TreeSet<>();
+
+    private @Nullable State state;
+    private @Nullable Sample last;
+    private long sampledNanos;
+
+    Trends(ServerContext context) {
+        this.context = context;
+        this.zab = context.zab;
+    }
+
+    /** Returns the time from a moment of the wall clock until the next sample is due. */
+    public static long millisUntilSample(long wallMillis) {
+        return sampleTime(wallMillis) + INTERVAL_MILLIS - wallMillis;
+    }
+
+    private static long sampleTime(long wallMillis) {
+        return Math.floorDiv(wallMillis + EARLY_MILLIS_MAX, INTERVAL_MILLIS) * INTERVAL_MILLIS;
+    }
+
+    // ---- entries of this member ----
+
+    /** Takes the sample of the interval that ends now. */
+    void sample(long syncMicros) {
+        ServerView.Summary reads = context.counters.sampledReadMicros.view();
+        ServerView.Summary writes = context.counters.sampledWriteMicros.view();
+        context.counters.sampledReadMicros.reset();
+        context.counters.sampledWriteMicros.reset();
+        long millis = (context.nowNanos - (last == null ? context.startNanos : sampledNanos)) / NANOS_PER_MILLI;
+        sampledNanos = context.nowNanos;
+        SortedMap<Long, Long> lags = new TreeMap<>();
+        zab.learners().forEach(learner -> lags.put(learner.id(), learner.lagCount()));
+        lags.keySet().removeIf(learner -> !isMember(learner));
+        Sample sample = new Sample(
+                zab.self(),
+                sampleTime(context.wallMillis),
+                Math.round((reads.count() + writes.count()) * (double) INTERVAL_MILLIS / Math.max(1, millis)),
+                reads.count() == 0 ? Sample.NONE : reads.p99(),
+                writes.count() == 0 ? Sample.NONE : writes.p99(),
+                syncMicros,
+                context.connections.count(),
+                lags);
+        last = sample;
+        members.keySet().removeIf(member -> !isMember(member));
+        if (add(sample)) {
+            pass(sample, zab.self());
+        }
+    }
+
+    /** Records the new role of this member. All its quorum connections are new after such a change. */
+    void roleChanged(RoleChange role) {
+        State next = switch (role.phase()) {
+            case ELECTION -> State.ELECTION;
+            case DISCOVERY, SYNCHRONIZATION -> State.SYNCHRONIZATION;
+            case BROADCAST -> role.role() == PeerState.LEADING ? State.LEADING : State.FOLLOWING;
+        };
+        informed.clear();
+        if (next != state) {
+            state = next;
+            add(new StateChange(zab.self(), context.wallMillis, next, role.leader()));
+        }
+    }
+
+    /**
+     * Records that this member has lost another one, or reaches it again. Only a leader tells the others, because a
+     * learner that loses its leader may itself be the cause.
+     */
+    void observed(long member, State observed, long agoNanos) {
+        long since = context.wallMillis - agoNanos / NANOS_PER_MILLI;
+        StateChange change = new StateChange(member, since, observed, RoleChange.NO_LEADER);
+        if (add(change) && context.isLeading()) {
+            pass(change, member);
+        }
+    }
+
+    // ---- exchange ----
+
+    /** Sends the older entries to a peer, once for each connection. */
+    void inform(long peer) {
+        if (informed.contains(peer) || !zab.takesTrends(peer)) {
+            return;
+        }
+        informed.add(peer);
+        for (Member member : view()) {
+            // A former leader may have lost the others only because it was cut off.
+            member.changes().stream()
+                    .filter(change -> change.state() != State.LOST && change.state() != State.RETURNED)
+                    .forEach(change -> zab.sendTrend(peer, change));
+            member.samples().forEach(sample -> zab.sendTrend(peer, sample));
+        }
+    }
+
+    /** Forgets a connection that has closed. */
+    void forget(long peer) {
+        informed.remove(peer);
+    }
+
+    /** Keeps an entry from a peer and passes it on, if it is new. */
+    void received(long from, PeerMessage entry) {
+        if (entry instanceof Sample sample ? add(sample) : add((StateChange) entry)) {
+            pass(entry, from);
+        }
+    }
+
+    private void pass(PeerMessage entry, long except) {
+        for (long peer : informed) {
+            if (peer != except) {
+                zab.sendTrend(peer, entry);
+            }
+        }
+    }
+
+    private boolean add(Sample sample) {
+        boolean valid = isMember(sample.member())
+                && isRecent(sample)
+                && sample.wallMillis() % INTERVAL_MILLIS == 0
+                && sample.lags().size() <= zab.ensembleConfig().members().size();
+        if (!valid) {
+            return false;
+        }
+        Entries entries = entriesOf(sample.member());
+        int place = Math.floorMod(sample.wallMillis() / INTERVAL_MILLIS, SAMPLE_COUNT);
+        Sample old = entries.ring[place];
+        if (old != null && isRecent(old) && old.wallMillis() >= sample.wallMillis()) {
+            return false;
+        }
+        entries.ring[place] = sample;
+        return true;
+    }
+
+    private boolean add(StateChange change) {
+        if (!isMember(change.member()) || change.wallMillis() > context.wallMillis + AHEAD_MILLIS_MAX) {
+            return false;
+        }
+        NavigableMap<Long, StateChange> changes = entriesOf(change.member()).changes;
+        // Of two changes within a millisecond, the later one stays.
+        boolean known = change.equals(changes.put(change.wallMillis(), change));
+        if (changes.size() > CHANGES_MAX) {
+            changes.pollFirstEntry();
+        }
+        return !known && changes.containsKey(change.wallMillis());
+    }
+
+    private Entries entriesOf(long member) {
+        return members.computeIfAbsent(member, id -> new Entries());
+    }
+
+    private boolean isMember(long id) {
+        return id == zab.self() || zab.ensembleConfig().members().containsKey(id);
+    }
+
+    private boolean isRecent(Sample sample) {
+        return sample.wallMillis() > context.wallMillis - SAMPLE_COUNT * INTERVAL_MILLIS
+                && sample.wallMillis() <= context.wallMillis + AHEAD_MILLIS_MAX;
+    }
+
+    // ---- queries ----
+
+    /** Returns the last sample of this member, or null before the first one. */
+    public @Nullable Sample last() {
+        return last;
+    }
+
+    /** Returns the members about which this one has entries, by their numbers. */
+    public List<Member> view() {
+        List<Member> all = new ArrayList<>();
+        members.forEach((id, entries) -> {
+            List<Sample> samples = new ArrayList<>();
+            for (Sample sample : entries.ring) {
+                if (sample != null && isRecent(sample)) {
+                    samples.add(sample);
+                }
+            }
+            samples.sort(Comparator.comparingLong(Sample::wallMillis));
+            all.add(new Member(id, samples, List.copyOf(entries.changes.values())));
+        });
+        return all;
+    }
+}

@@ -1,0 +1,138 @@
+package dev.baton.simulation.ensemble;
+
+import static dev.baton.simulation.ensemble.Ensemble.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.baton.server.statemachine.ServerConfig;
+import dev.baton.server.statemachine.Trends;
+import dev.baton.server.zab.PeerFeatures;
+import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.PeerMessage.Sample;
+import dev.baton.server.zab.PeerMessage.StateChange;
+import dev.baton.server.zab.PeerMessage.StateChange.State;
+import dev.baton.server.zab.ZabConfig;
+import dev.baton.simulation.net.Network;
+import dev.baton.simulation.process.SimServer;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests how members exchange their samples and their changes of state. */
+class TrendsTest {
+    private static Trends.Member seen(SimServer by, SimServer member) {
+        return by.view().trends().view().stream()
+                .filter(one -> one.id() == member.address())
+                .findFirst()
+                .orElse(new Trends.Member(member.address(), List.of(), List.of()));
+    }
+
+    private static List<State> states(SimServer by, SimServer member) {
+        return seen(by, member).changes().stream().map(StateChange::state).toList();
+    }
+
+    private static ServerConfig with(ServerConfig config, UnaryOperator<ZabConfig> change) {
+        return config.withEnsemble(change.apply(Objects.requireNonNull(config.ensemble())));
+    }
+
+    /** Runs until each member has taken this many samples, and the last one has reached the others. */
+    private static void awaitSamples(Ensemble ensemble, int count) {
+        for (int i = 0; i < count; i++) {
+            SimServer leader = ensemble.leader();
+            Sample before = leader.view().trends().last();
+            ensemble.await("a sample", () -> !Objects.equals(leader.view().trends().last(), before));
+        }
+        ensemble.run(3 * SECOND);
+    }
+
+    @Test
+    void eachMemberHasTheSamplesOfAllAlsoBehindAnObserverMaster() {
+        Ensemble ensemble = Ensemble.started(
+                1, 3, 1, config -> with(config, zab -> zab.withObserverMasterPort(Network.OBSERVER_PORT)));
+        awaitSamples(ensemble, 1);
+        SimServer busy = ensemble.follower();
+        ScriptedClient client = ensemble.open(busy);
+        for (int i = 0; i < 20; i++) {
+            ensemble.ok(client, ScriptedClient.create("/" + i, 0));
+        }
+        awaitSamples(ensemble, 1);
+        Sample last = Objects.requireNonNull(busy.view().trends().last());
+        assertThat(last.requestCount()).isGreaterThanOrEqualTo(21);
+        assertThat(last.writeMicros()).isPositive();
+        for (SimServer viewer : ensemble.servers()) {
+            for (SimServer member : ensemble.servers()) {
+                assertThat(seen(viewer, member).samples())
+                        .hasSizeGreaterThan(1)
+                        .isEqualTo(seen(member, member).samples());
+            }
+            assertThat(ensemble.events(viewer, "memberLost")).isEmpty();
+        }
+    }
+
+    @Test
+    void allMembersKnowTheStepsOfAFailOverAndARestartedMemberGetsItsPastBack() {
+        Ensemble ensemble = Ensemble.started(1, 3, 0);
+        awaitSamples(ensemble, 2);
+        SimServer old = ensemble.leader();
+        List<Sample> before = seen(old, old).samples();
+        old.crash();
+        ensemble.run(5 * SECOND);
+        SimServer follower = ensemble.follower();
+        assertThat(states(follower, old)).containsSubsequence(State.LEADING, State.LOST);
+        assertThat(states(follower, ensemble.leader()))
+                .containsSubsequence(State.FOLLOWING, State.SYNCHRONIZATION, State.LEADING);
+        old.start();
+        ensemble.awaitAllServing();
+        ensemble.run(3 * SECOND);
+        assertThat(seen(old, old).samples()).isNotEmpty().containsAll(before);
+        assertThat(states(follower, old)).containsSubsequence(State.LOST, State.FOLLOWING);
+    }
+
+    /** A member without the feature ends a connection on which such a message arrives. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aMemberWithoutTheFeatureReceivesNothing(int plain) {
+        Ensemble ensemble = Ensemble.started(
+                1,
+                3,
+                0,
+                config -> with(
+                        config,
+                        zab -> zab.self() == plain ? zab.withFeatures(PeerFeatures.ALL & ~PeerFeatures.TRENDS) : zab));
+        awaitSamples(ensemble, 2);
+        assertThat(ensemble.member(plain).view().trends().view())
+                .singleElement()
+                .matches(member -> member.id() == plain);
+        for (SimServer server : ensemble.servers()) {
+            assertThat(ensemble.events(server, "memberLost")).isEmpty();
+        }
+    }
+
+    @Test
+    void hostileEntriesNeitherGrowTheMemoryNorReplaceSamples() {
+        Ensemble ensemble = Ensemble.started(1, 3, 0);
+        awaitSamples(ensemble, 1);
+        SimServer leader = ensemble.leader();
+        long sender = ensemble.follower().address();
+        Sample own = Objects.requireNonNull(leader.view().trends().last());
+        for (long i = -400; i < 400; i++) {
+            long time = own.wallMillis() + i * Trends.INTERVAL_MILLIS;
+            List<PeerMessage> entries = List.of(
+                    new Sample(own.member(), time, -1, -7, Long.MAX_VALUE, 0, -1, new TreeMap<>()),
+                    new Sample(1000 + i, own.wallMillis(), 0, 0, 0, 0, 0, new TreeMap<>()),
+                    new Sample(sender, Long.MIN_VALUE + i, 0, 0, 0, 0, 0, new TreeMap<>()),
+                    new StateChange(sender, time, State.ELECTION, i),
+                    new StateChange(1000 + i, time, State.LOST, i));
+            leader.step(server -> entries.forEach(entry -> server.received(sender, entry)));
+        }
+        ensemble.run(SECOND);
+        assertThat(seen(leader, leader).samples()).hasSize(Trends.SAMPLE_COUNT).contains(own);
+        assertThat(leader.view().trends().view())
+                .hasSize(3)
+                .allMatch(member -> member.changes().size() <= 64);
+        assertThat(leader.isLeader()).isTrue();
+    }
+}
