@@ -211,7 +211,7 @@ public final class HostileRecords {
         Class<?> simple = (Class<?>) type;
         if (simple == OpRequest.class || simple == SubTxn.class) {
             return part(simple);
-        } else if (simple == long.class) {
+        } else if (simple == long.class || simple == Long.class) {
             return number();
         } else if (simple == int.class) {
             return random.nextInt(4) > 0 ? random.nextInt(8) - 1 : (int) number();
