@@ -53,7 +53,7 @@ class SourcesTest {
         "client-bindings, 426",
         "spring-starter, 7428",
         "server-core, 25738",
-        "reference-server, 26829",
+        "reference-server, 26831",
         "cli, 8019",
         "testing, 6728",
         "simulation, 16353",

@@ -43,7 +43,8 @@ class TrendsTest {
         for (int i = 0; i < count; i++) {
             SimServer leader = ensemble.leader();
             Sample before = leader.view().trends().last();
-            ensemble.await("a sample", () -> !Objects.equals(leader.view().trends().last(), before));
+            ensemble.await(
+                    "a sample", () -> !Objects.equals(leader.view().trends().last(), before));
         }
         ensemble.run(3 * SECOND);
     }

@@ -39,7 +39,9 @@ final class TrendCommands {
                 .with("sync_p99_millis", values(samples, sample -> millis(sample.syncMicros())))
                 .with("connections", values(samples, Sample::connectionCount))
                 .with("lag_transactions", lags)
-                .with("changes", member.changes().stream().map(TrendCommands::change).toList());
+                .with(
+                        "changes",
+                        member.changes().stream().map(TrendCommands::change).toList());
     }
 
     private static List<@Nullable Number> values(List<Sample> samples, Function<Sample, @Nullable Number> figure) {

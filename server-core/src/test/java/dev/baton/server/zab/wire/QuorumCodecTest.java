@@ -16,8 +16,6 @@ import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
