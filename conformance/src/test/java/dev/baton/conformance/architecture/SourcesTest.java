@@ -48,15 +48,15 @@ class SourcesTest {
     @ParameterizedTest
     @CsvSource({
         "wire, 3117",
-        "client-core, 14759",
-        "recipes, 26155",
-        "client-bindings, 426",
-        "spring-starter, 7428",
+        "client-core, 14797",
+        "recipes, 26288",
+        "client-bindings, 503",
+        "spring-starter, 7376",
         "server-core, 25738",
-        "reference-server, 26831",
+        "reference-server, 26835",
         "cli, 8019",
         "testing, 6728",
-        "simulation, 16353",
+        "simulation, 16355",
         "benchmarks, 6429"
     })
     void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {

@@ -4,16 +4,15 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.cache.CachedNode;
 import dev.baton.client.cache.TreeCache;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Optional;
 
 final class CacheSubtree {
     private CacheSubtree() {}
 
     static void run(BatonClient client) throws Exception {
-        try (TreeCache cache = TreeCache.open(client, "/app")) {
+        try (TreeCache cache = TreeCache.on(client, "/app")) {
             cache.addListener(event -> System.out.println("changed: " + event));
-            cache.awaitReady(Duration.ofSeconds(10));
+            cache.start();
             Optional<CachedNode> node = cache.get("/app/a");
             node.ifPresent(n -> System.out.println(new String(n.data(), StandardCharsets.UTF_8)));
         }
