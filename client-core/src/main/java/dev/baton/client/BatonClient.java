@@ -421,8 +421,8 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * Returns the rest of the session lease: the time for which the leader cannot have expired the session, by this
      * client's clock. The result is zero if there is no session, or if the leader may have expired it.
      *
-     * <p>Only an answered write or sync extends the lease. A client that only reads must send a
-     * {@link #sync(String)} now and then to extend it.
+     * <p>Only two writes or syncs, one after the other, extend the lease. A client that only reads must call
+     * {@link #sync(String)} twice now and then to extend it.
      */
     public Duration remainingLease() {
         return Duration.ofNanos(Math.max(0, driver.leaseExpiryNanos() - System.nanoTime()));

@@ -9,13 +9,13 @@ import org.slf4j.Logger;
  * Extends the lease of a session with syncs. All recipes of the session share this object, so that a thousand locks need
  * no more requests than one.
  *
- * <p>A sync proves the session from a third of its timeout before the sync. With a sync in each sixth of the timeout,
- * half of the timeout is always left.
+ * <p>A renewal consists of two syncs, one after the other. It proves the session from a third of its timeout before
+ * the first. With a renewal in each sixth of the timeout, half of the timeout is always left.
  */
 final class LeaseRenewal {
     private static final Logger LOG = SafeLogger.of(LeaseRenewal.class);
 
-    /** The longest lease after a sync, in sixths of the session timeout. */
+    /** The longest lease after a renewal, in sixths of the session timeout. */
     private static final int SIXTHS_AFTER_SYNC = 4;
 
     private final BatonClient client;
@@ -26,7 +26,7 @@ final class LeaseRenewal {
     }
 
     /**
-     * Sends a sync if the client has not proved the session otherwise and none was sent for almost a sixth of the
+     * Renews the lease if the client has not proved the session otherwise, and not renewed it for almost a sixth of the
      * timeout. Timers are not precise, so the recipe that sends the syncs can be early.
      */
     void renew() {
@@ -40,7 +40,8 @@ final class LeaseRenewal {
                 || !lastNanos.compareAndSet(last, now)) {
             return;
         }
-        client.view(Caller.LIBRARY).syncAsync("/").whenComplete((done, error) -> {
+        BatonClient library = client.view(Caller.LIBRARY);
+        library.syncAsync("/").thenCompose(first -> library.syncAsync("/")).whenComplete((done, error) -> {
             if (error != null) {
                 LOG.debug("the session lease was not extended client={}", client, error);
             }

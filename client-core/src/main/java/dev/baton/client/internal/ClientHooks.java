@@ -65,7 +65,7 @@ public abstract class ClientHooks<C> {
     }
 
     /**
-     * Extends the session lease with a sync, unless this is not necessary or another recipe does so. A recipe that needs
+     * Extends the session lease with syncs, unless this is not necessary or another recipe does so. A recipe that needs
      * the lease calls this method in each sixth of the session timeout.
      */
     public static <C> void renewLease(C client) {
@@ -82,8 +82,10 @@ public abstract class ClientHooks<C> {
      * have expired the session. The result is in the past if there is no session.
      *
      * <p>The lease ends one negotiated timeout after the client opened or resumed the session. It moves when the server
-     * answers a write or a sync. The new lease begins at the last request that is at least a third of the timeout older
-     * than this write or sync. It ends one timeout later. A read, a ping or a new write alone proves nothing. A
+     * answers two writes or syncs, one after the other. The new lease begins at the last request that is at least a
+     * third of the timeout older than the first. It ends one timeout later.
+     *
+     * <p>A read, a ping or a new write alone proves nothing. A
      * follower can answer or forward them without renewing the session at the leader. So a recipe that relies on the
      * lease calls {@link #renewLease}. This is correct if half a tick of the servers is at most a third of the timeout.
      * The default limits of Baton and Apache ZooKeeper ensure that.

@@ -57,7 +57,7 @@ final class Keepalive {
 
     /** Records a reply that came from the leader, to a request that the client sent at this time. */
     void confirmedByLeader(long sentNanos) {
-        lease.proven(sentNanos);
+        lease.proven(sentNanos, lastHeardNanos);
     }
 
     /** Records that a server opened or resumed the session. The client sent the handshake at this time. */

@@ -16,33 +16,41 @@ package dev.baton.client.session;
  *   <li>The resumption also renews it from that time, but only the reply to a later write or sync on the same
  *       connection proves this. A former leader that does not know its successor yet still resumes sessions, which the
  *       successor can then expire.
- *   <li>A write or sync does not renew the lease, but its reply proves that the follower's messages reached the leader.
- *       So the leader has received every earlier report of the follower. Each request that the follower answered at
- *       least one reporting period before the write counts from the time when the client sent it.
+ *   <li>A request counts from the time when the client sent it, after two writes or syncs have proved its report. The
+ *       client sends the first at least one reporting period after the request's reply. Its reply travels behind a ping
+ *       of the leader, so the follower has sent the report by then.
+ *   <li>The client sends the second after that reply. It travels behind the report, so its reply proves that the leader
+ *       has the report. One alone proves nothing, because messages can stall in either direction.
  *   <li>The reply to a read or a ping alone proves nothing.
  * </ul>
  *
  * <p>This class uses a third of the session timeout as the reporting period. The real period is half a tick, and a
- * session timeout is at least two ticks unless {@code minSessionTimeout} is below its default. A follower reports
- * only while the leader's pings reach it. Baton's leader does not depend on that, since it renews a session with each
- * write and sync. {@code docs/client.md} describes the gap that remains with a leader of Apache ZooKeeper.
+ * session timeout is at least two ticks unless {@code minSessionTimeout} is below its default.
+ * {@code docs/client.md} describes the gap that remains behind an observer master with a leader of Apache ZooKeeper.
  */
 final class LeaderLease {
     private static final int CONTACTS_MAX = 64;
-    private static final long NOT_RESUMED = -1;
+    private static final long NONE = -1;
 
     private final long[] sentNanos = new long[CONTACTS_MAX];
     private final long[] answeredNanos = new long[CONTACTS_MAX];
     private int count;
     private long timeoutNanos;
     private long expiryNanos;
-    private long resumedNanos = NOT_RESUMED;
+    private long resumedNanos = NONE;
+
+    /** The time of the last request that the follower has reported, while the report's arrival is not proven. */
+    private long reportedNanos = NONE;
+
+    /** The time from which the report is known to be on its way. */
+    private long reportSentNanos;
 
     /** Begins a connection. Replies of the former server that it may not have reported no longer count. */
     void connected(long negotiatedNanos) {
         timeoutNanos = negotiatedNanos;
         count = 0;
-        resumedNanos = NOT_RESUMED;
+        resumedNanos = NONE;
+        reportedNanos = NONE;
     }
 
     /**
@@ -73,24 +81,32 @@ final class LeaderLease {
     }
 
     /** Records a reply of the leader to a request that the client sent at this time. */
-    void proven(long sentAtNanos) {
-        if (resumedNanos != NOT_RESUMED) {
+    void proven(long sentAtNanos, long nowNanos) {
+        if (resumedNanos != NONE) {
             renewed(resumedNanos);
-            resumedNanos = NOT_RESUMED;
+            resumedNanos = NONE;
         }
-        long reportedNanos = sentAtNanos - timeoutNanos / 3;
+        if (reportedNanos != NONE) {
+            if (sentAtNanos < reportSentNanos) {
+                return; // this request may have travelled before the report
+            }
+            renewed(reportedNanos);
+            reportedNanos = NONE;
+        }
         for (int i = 0; i < Math.min(count, CONTACTS_MAX); i++) {
-            if (answeredNanos[i] <= reportedNanos) {
-                renewed(sentNanos[i]);
+            if (answeredNanos[i] <= sentAtNanos - timeoutNanos / 3) {
+                reportedNanos = Math.max(reportedNanos, sentNanos[i]);
             }
         }
+        reportSentNanos = nowNanos;
     }
 
     /** Records the end of the session. */
     void ended() {
         expiryNanos = 0;
         count = 0;
-        resumedNanos = NOT_RESUMED;
+        resumedNanos = NONE;
+        reportedNanos = NONE;
     }
 
     long expiryNanos() {

@@ -112,7 +112,7 @@ class SessionMachineTimeTest {
     }
 
     @Test
-    void aWriteOrSyncProvesWhatWasAnsweredAReportingPeriodBefore() {
+    void twoWritesOrSyncsProveWhatWasAnsweredAReportingPeriodBefore() {
         MachineRig rig = MachineRig.connected("a");
         rig.pass(1_000);
         long readAt = rig.now;
@@ -135,6 +135,33 @@ class SessionMachineTimeTest {
         assertThat(rig.machine.leaseExpiryNanos()).isEqualTo(opened);
         rig.set("/x");
         rig.refuse(rig.nextSent(), 6, ErrorCode.NO_NODE);
+        assertThat(rig.machine.leaseExpiryNanos()).isEqualTo(opened);
+        rig.set("/x");
+        rig.refuse(rig.nextSent(), 6, ErrorCode.NO_NODE);
+        assertThat(rig.machine.leaseExpiryNanos()).isEqualTo(readAt + TIMEOUT_MILLIS * MILLI);
+    }
+
+    /** While the leader's messages stall, the follower gets no pings and reports nothing, but forwards requests. */
+    @Test
+    void syncsThatTravelledBeforeTheReportProveNothing() {
+        MachineRig rig = MachineRig.connected("a");
+        long opened = rig.machine.leaseExpiryNanos();
+        rig.pass(1_000);
+        long readAt = rig.now;
+        rig.get("/x");
+        rig.reply(rig.nextSent(), 5, MachineRig.data());
+        rig.pass(TIMEOUT_MILLIS / 3 + 100);
+        rig.pong(5);
+
+        rig.submit("sync", new Sync.Request("/"), "/");
+        rig.submit("sync", new Sync.Request("/"), "/");
+        rig.pass(500);
+        rig.reply(rig.nextSent(), 5, new Sync.Response("/"));
+        rig.reply(rig.nextSent(), 5, new Sync.Response("/"));
+        assertThat(rig.machine.leaseExpiryNanos()).isEqualTo(opened);
+
+        rig.submit("sync", new Sync.Request("/"), "/");
+        rig.reply(rig.nextSent(), 5, new Sync.Response("/"));
         assertThat(rig.machine.leaseExpiryNanos()).isEqualTo(readAt + TIMEOUT_MILLIS * MILLI);
     }
 
@@ -150,6 +177,8 @@ class SessionMachineTimeTest {
         rig.accept();
         rig.pass(TIMEOUT_MILLIS / 3 + 100);
         rig.pong(5);
+        rig.set("/x");
+        rig.refuse(rig.nextSent(), 6, ErrorCode.NO_NODE);
         rig.set("/x");
         rig.refuse(rig.nextSent(), 6, ErrorCode.NO_NODE);
         assertThat(rig.machine.leaseExpiryNanos()).isEqualTo(resumedAt + TIMEOUT_MILLIS * MILLI);

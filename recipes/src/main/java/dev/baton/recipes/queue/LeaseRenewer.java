@@ -37,11 +37,15 @@ final class LeaseRenewer {
     }
 
     /** Begins to renew the lease, unless the queue is closed. */
-    synchronized void start() {
-        if (!closed) {
+    void start() {
+        synchronized (this) {
+            if (closed || inUse) {
+                return;
+            }
             inUse = true;
             tickUntilUnused();
         }
+        ClientHooks.renewLease(client);
     }
 
     /** Stops when no item is held any more. */

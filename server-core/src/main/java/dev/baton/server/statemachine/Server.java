@@ -341,7 +341,7 @@ public final class Server implements PeerListener {
         } else if (message instanceof PeerMessage.Ping && context.isServing() && !context.isLeading()) {
             zab.touch(service.sessionManager.takeTouches());
         } else if (message instanceof PeerMessage.Request request && request.isSync() && context.isLeading()) {
-            // The client extends its lease with the reply. A learner that gets no pings reports no sessions.
+            // The client extends its lease with the reply, and a report through an observer master can be late.
             service.sessionManager.touch(request.sessionId());
         }
         if (zab.received(peer, message) && context.isServing()) {

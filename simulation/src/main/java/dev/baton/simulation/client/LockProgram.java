@@ -277,13 +277,17 @@ public final class LockProgram implements Program {
 
     // ---- the lease ----
 
+    private void sync(Runnable then) {
+        client.submit(new Sync.Request(PARENT), PARENT, (response, zxid, error) -> then.run());
+    }
+
     private void tick() {
         long period = Math.max(SimContext.MILLI, client.timeoutNanos() / TICKS);
         if (machine != null) {
             boolean proven = client.safeUntilNanos() - workload.context.now() > period * (TICKS - TICKS / 3);
             if (!proven && !renewing && client.isConnected()) {
                 renewing = true;
-                client.submit(new Sync.Request(PARENT), PARENT, (response, zxid, error) -> renewing = false);
+                sync(() -> sync(() -> renewing = false));
             }
         }
         long wait = period;
