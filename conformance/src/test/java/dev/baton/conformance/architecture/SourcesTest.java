@@ -48,15 +48,15 @@ class SourcesTest {
     @ParameterizedTest
     @CsvSource({
         "wire, 3117",
-        "client-core, 14759",
-        "recipes, 26155",
+        "client-core, 14778",
+        "recipes, 26159",
         "client-bindings, 426",
         "spring-starter, 7428",
         "server-core, 25292",
         "reference-server, 26718",
         "cli, 8019",
         "testing, 6728",
-        "simulation, 16351",
+        "simulation, 16405",
         "benchmarks, 6382"
     })
     void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {

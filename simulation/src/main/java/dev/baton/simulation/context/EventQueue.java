@@ -14,10 +14,14 @@ public final class EventQueue {
         }
     }
 
+    /** The number of events at one time from which a run counts as endless. */
+    private static final int STEPS_AT_ONE_TIME_MAX = 100_000;
+
     private final PriorityQueue<Event> events = new PriorityQueue<>(256);
     private long now;
     private long sequence;
     private long steps;
+    private int stepsAtThisTime;
 
     /** Returns the nanoseconds since the beginning of the run. */
     public long now() {
@@ -47,6 +51,10 @@ public final class EventQueue {
             return false;
         }
         events.remove();
+        stepsAtThisTime = next.at() == now ? stepsAtThisTime + 1 : 0;
+        if (stepsAtThisTime > STEPS_AT_ONE_TIME_MAX) {
+            throw new ViolationError("I15", "events cause each other without end, and no time passes");
+        }
         now = next.at();
         steps++;
         next.action().run();

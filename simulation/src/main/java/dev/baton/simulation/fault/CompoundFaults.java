@@ -9,6 +9,7 @@ import dev.baton.simulation.disk.DiskCopy;
 import dev.baton.simulation.net.Host;
 import dev.baton.simulation.net.Network;
 import dev.baton.simulation.process.SimServer;
+import dev.baton.wire.op.SetData;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -266,6 +267,23 @@ final class CompoundFaults {
             context.reached(CoveragePoint.FAULT_CLIENT_LONELY);
             unlessHealed(tickNanos * 3, () -> freeze(client, leader, tickNanos * ticks));
         }
+    }
+
+    /**
+     * Holds back the write of a paused client, first before its member and then before the leader. The leader receives
+     * no ACK meanwhile. So the write arrives between the proposal that closes the expired session and its commit.
+     */
+    void late(SimClient client, SimServer leader) {
+        context.reached(CoveragePoint.FAULT_CLIENT_LATE);
+        long heldNanos = client.timeoutNanos() - tickNanos;
+        servers.forEach(server -> cut(client, server, heldNanos));
+        client.submit(new SetData.Request("/", new byte[0], -1), "/", (response, zxid, error) -> {});
+        client.pause(heldNanos + tickNanos * 3);
+        unlessHealed(
+                heldNanos - 1,
+                () -> servers.stream()
+                        .filter(other -> other != leader)
+                        .forEach(other -> cut(other, leader, tickNanos * 3)));
     }
 
     private void freeze(SimClient client, SimServer leader, long nanos) {

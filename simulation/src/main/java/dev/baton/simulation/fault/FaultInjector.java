@@ -170,7 +170,7 @@ public final class FaultInjector {
                     compoundFaults.falseStarts(server, fault.amount());
                 }
             }
-            case CLIENT_CUT, CLIENT_CRASH, CLIENT_PAUSE, CLIENT_RESET, CLIENT_LONELY ->
+            case CLIENT_CUT, CLIENT_CRASH, CLIENT_PAUSE, CLIENT_RESET, CLIENT_LATE, CLIENT_LONELY ->
                 throw new IllegalArgumentException("not of a member: " + fault);
         }
     }
@@ -384,6 +384,12 @@ public final class FaultInjector {
                 SimServer leader = leader();
                 if (leader != null && client.isUp() && servers.size() > 2) {
                     compoundFaults.lonely(client, leader, nanos, fault.amount());
+                }
+            }
+            case CLIENT_LATE -> {
+                SimServer leader = leader();
+                if (leader != null && client.isConnected()) {
+                    compoundFaults.late(client, leader);
                 }
             }
             case CLIENT_PAUSE -> {

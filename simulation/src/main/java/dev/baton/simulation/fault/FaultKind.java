@@ -60,6 +60,8 @@ public enum FaultKind {
     CLIENT_CRASH(3),
     CLIENT_PAUSE(4),
     CLIENT_RESET(5),
+    /** The write of a client arrives when the leader has expired its session, but has not committed that yet. */
+    CLIENT_LATE(4),
     /** All disks except the target's stall, and the target's connection breaks; see {@link CompoundFaults}. */
     STALLED_OTHERS(2),
     /**

@@ -147,12 +147,12 @@ final class LockWorkload extends RecipeProgram {
         if (recipeWorkloads.recipe != Recipe.COHORT_LOCK) {
             return;
         }
-        ViolationError.unless(
+        recipeWorkloads.guarded(() -> ViolationError.unless(
                 handle.fencingToken() != cohortToken || handle.isHeld(),
                 "G16",
-                "%s: handed on inside, though no client can prove that it holds it: %s",
+                "%s: the cohort passes on a lock that its client cannot prove: %s",
                 id(),
-                handle);
+                handle));
         cohortToken = handle.fencingToken();
     }
 

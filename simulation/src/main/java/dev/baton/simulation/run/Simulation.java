@@ -260,6 +260,7 @@ public final class Simulation implements SimCluster {
             runFor(options.safetyTicks());
             injector.healAll();
             live();
+            idle();
             leave();
             workload.finish();
             historyChecker.checkEphemerals();
@@ -384,6 +385,20 @@ public final class Simulation implements SimCluster {
                 historyChecker.lastZxid(), historyChecker.tree().digest());
         return allServe()
                 && members().stream().allMatch(server -> server.view().digest().equals(wanted));
+    }
+
+    /** Checks G8 from the other side: pings alone keep a session alive, through any member. */
+    private void idle() {
+        List<Long> sessions = clients.stream()
+                .filter(SimClient::isConnected)
+                .map(SimClient::sessionId)
+                .filter(historyChecker.tree().sessions()::contains)
+                .toList();
+        runFor(2 + (int) (options.sessionMillis() / options.tickMillis()));
+        for (long id : sessions) {
+            ViolationError.unless(
+                    historyChecker.tree().sessions().contains(id), "G8", "session %x ends while its client pings", id);
+        }
     }
 
     /**
