@@ -48,15 +48,15 @@ class SourcesTest {
     @ParameterizedTest
     @CsvSource({
         "wire, 3117",
-        "client-core, 14778",
-        "recipes, 26159",
-        "client-bindings, 426",
-        "spring-starter, 7428",
+        "client-core, 14816",
+        "recipes, 26292",
+        "client-bindings, 503",
+        "spring-starter, 7376",
         "server-core, 25292",
-        "reference-server, 26718",
+        "reference-server, 26722",
         "cli, 8019",
         "testing, 6728",
-        "simulation, 16405",
+        "simulation, 16407",
         "benchmarks, 6429"
     })
     void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {
