@@ -6,6 +6,7 @@ import dev.baton.recipes.discovery.LoadBalancingPolicy;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
 import dev.baton.recipes.discovery.ServiceRegistration;
+import dev.baton.recipes.discovery.ServiceView;
 
 @SuppressWarnings("try")
 final class CallService {
@@ -13,9 +14,11 @@ final class CallService {
 
     static void run(BatonClient client) throws Exception {
         ServiceDiscovery discovery = ServiceDiscovery.on(client, "/services");
-        ServiceInstance me = ServiceInstance.of("orders", "10.0.0.1", 8080);
+        ServiceInstance me =
+                ServiceInstance.builder("orders").host("10.0.0.1").port(8080).build();
         try (ServiceRegistration registration = discovery.register(me);
-                LoadBalancer balancer = discovery.loadBalancer("orders", LoadBalancingPolicy.roundRobin())) {
+                ServiceView view = discovery.view("orders")) {
+            LoadBalancer balancer = view.loadBalancer(LoadBalancingPolicy.roundRobin());
             ServiceInstance chosen = balancer.choose();
             System.out.println(chosen.host() + ":" + chosen.port());
         }
