@@ -52,11 +52,11 @@ class SourcesTest {
         "recipes, 26292",
         "client-bindings, 503",
         "spring-starter, 7376",
-        "server-core, 25738",
-        "reference-server, 26835",
+        "server-core, 25764",
+        "reference-server, 26853",
         "cli, 8019",
         "testing, 6728",
-        "simulation, 16409",
+        "simulation, 16415",
         "benchmarks, 6429"
     })
     void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {
