@@ -13,6 +13,7 @@ module dev.baton.server {
     requires io.netty.handler;
     requires io.netty.transport;
     requires io.netty.transport.classes.epoll;
+    requires io.netty.transport.classes.io_uring;
     requires io.netty.transport.unix.common;
     requires java.management;
     requires java.security.jgss;

@@ -13,6 +13,7 @@ import dev.baton.server.file.FileStorageOptions;
 import dev.baton.server.internal.FaultHooks;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.ServerEventLoop;
+import dev.baton.server.net.Transport;
 import dev.baton.server.net.admin.AdminCommands;
 import dev.baton.server.net.client.ClientAcceptor;
 import dev.baton.server.net.client.ClientLimits;
@@ -122,7 +123,8 @@ public final class BatonServer implements AutoCloseable {
         long begun = System.nanoTime();
         FaultHooks hooks = FaultHooks.current();
         ServerEnd ended = new ServerEnd();
-        ServerEventLoop eventLoop = ServerEventLoop.create(ended, hooks);
+        Transport transport = Transport.best(options.get(OptionTable.IO_URING));
+        ServerEventLoop eventLoop = ServerEventLoop.create(ended, transport, hooks);
         FileStorage storage = null;
         AdminHttpServer http = null;
         try {

@@ -53,7 +53,7 @@ class SourcesTest {
         "client-bindings, 426",
         "spring-starter, 7428",
         "server-core, 25292",
-        "reference-server, 26718",
+        "reference-server, 26874",
         "cli, 8019",
         "testing, 6728",
         "simulation, 16351",

@@ -204,7 +204,8 @@ class ReportedFaultsIT {
             for (int id = 1; id <= ensemble.size(); id++) {
                 assertThat(ensemble.member(id).log())
                         .containsPattern("starting version=\\S+ commit=\\S+ jdk=\\S+ heapMiB=\\d+ pid="
-                                + ensemble.member(id).pid() + " member=" + id + " dataDir=\\S+ config=\\S+zoo.cfg");
+                                + ensemble.member(id).pid() + " member=" + id + " dataDir=\\S+ config=\\S+zoo.cfg"
+                                + " transport=(io_uring|epoll|nio)");
                 awaitLine(
                         ensemble.member(id),
                         "EXPIRING_CERTIFICATE",

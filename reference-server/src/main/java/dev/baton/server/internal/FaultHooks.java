@@ -7,7 +7,8 @@ import java.util.function.Supplier;
 
 /** The places at which a test can disturb one server. The methods of this class do nothing; a test overrides them. */
 public class FaultHooks {
-    private static final FaultHooks NONE = new FaultHooks();
+    /** The hooks of a server that no test disturbs. */
+    public static final FaultHooks NONE = new FaultHooks();
 
     /** Carries the hooks to the start of a server, because the public API must not show this type. */
     private static final ThreadLocal<FaultHooks> CURRENT = new ThreadLocal<>();

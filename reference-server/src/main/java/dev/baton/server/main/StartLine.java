@@ -1,5 +1,6 @@
 package dev.baton.server.main;
 
+import dev.baton.server.net.Transport;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
@@ -25,7 +26,8 @@ final class StartLine {
                 + " member=" + (options.ensembleConfig().isPresent() ? options.serverId() : "standalone")
                 + " dataDir=" + options.dataDir().toAbsolutePath()
                 + (options.get(OptionTable.DATA_LOG_DIR).isEmpty() ? "" : " dataLogDir=" + options.dataLogDir())
-                + " config=" + (config == null ? "none" : config.toAbsolutePath());
+                + " config=" + (config == null ? "none" : config.toAbsolutePath())
+                + " transport=" + Transport.best(options.get(OptionTable.IO_URING));
     }
 
     /** Returns the commit from which the build made this jar, or "unknown". */

@@ -5,37 +5,29 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.SelectStrategy;
-import io.netty.channel.SelectStrategyFactory;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.nio.channels.spi.SelectorProvider;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An event loop with its thread. The main one runs the state machine and serves the sockets of clients and members;
- * another one serves HTTP for operators. It uses epoll if the platform has it.
+ * another one serves HTTP for operators.
  */
 public final class ServerEventLoop implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerEventLoop.class);
     private static final long SHUTDOWN_SECONDS_MAX = 10;
 
     /** A little more time than a client on the same machine needs from a reply to its next request. */
@@ -68,18 +60,48 @@ public final class ServerEventLoop implements AutoCloseable {
     }
 
     /**
+     * Creates the main event loop. If the kernel has no locked memory left for io_uring, the loop uses the next transport.
+     *
      * @param onError receives, on the event loop, exceptions that a task throws and errors of handlers; the server must
      *     stop then
+     * @param hooks receive each channel that the event loop creates
      */
-    public static ServerEventLoop create(Consumer<Throwable> onError) {
-        return create("baton-node", ServerEventLoop::strategy, onError);
+    public static ServerEventLoop create(Consumer<Throwable> onError, Transport transport, FaultHooks hooks) {
+        // With a single core, the client needs the core for its next request, so the thread sleeps at once.
+        long spinNanos = Runtime.getRuntime().availableProcessors() > 1 ? SPIN_NANOS : 0;
+        try {
+            return create("baton-node", transport, spinNanos, onError, hooks);
+        } catch (IllegalStateException e) {
+            if (transport != Transport.IO_URING) {
+                throw e;
+            }
+            Transport next = Transport.best(false);
+            LOG.info("io_uring is not available (ulimit -l) transport={} cause={}", next, String.valueOf(e.getCause()));
+            return create(onError, next, hooks);
+        }
     }
 
-    /** Creates an event loop, as {@link #create(Consumer)} does, that passes each channel that it creates to the hooks. */
-    public static ServerEventLoop create(Consumer<Throwable> onError, FaultHooks hooks) {
-        ServerEventLoop plain = create(onError);
+    /** Creates the main event loop with the best transport and without hooks. */
+    public static ServerEventLoop create(Consumer<Throwable> onError) {
+        return create(onError, Transport.best(true), FaultHooks.NONE);
+    }
+
+    /** Creates an event loop for rare work. It needs no io_uring, and sleeps as soon as it has no work. */
+    public static ServerEventLoop createIdle(String threadName, Consumer<Throwable> onError) {
+        return create(threadName, Transport.best(false), 0, onError, FaultHooks.NONE);
+    }
+
+    private static ServerEventLoop create(
+            String threadName, Transport transport, long spinNanos, Consumer<Throwable> onError, FaultHooks hooks) {
+        EventLoopGroup group =
+                new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(threadName, true), transport.handlers()) {
+                    @Override
+                    protected IoEventLoop newChild(Executor executor, IoHandlerFactory factory, Object... arguments) {
+                        return new GuardedEventLoop(this, executor, factory, new SpinPolicy(spinNanos), onError);
+                    }
+                };
         return new ServerEventLoop(
-                onError, plain.group, hooked(plain.serverChannels, hooks), hooked(plain.socketChannels, hooks));
+                onError, group, hooked(transport::newServerChannel, hooks), hooked(transport::newSocketChannel, hooks));
     }
 
     private static <C extends Channel> ChannelFactory<C> hooked(ChannelFactory<C> factory, FaultHooks hooks) {
@@ -90,55 +112,9 @@ public final class ServerEventLoop implements AutoCloseable {
         };
     }
 
-    /** Creates an event loop for rare work, as {@link #create(Consumer)} does. It sleeps as soon as it has no work. */
-    public static ServerEventLoop createIdle(String threadName, Consumer<Throwable> onError) {
-        return create(threadName, DefaultSelectStrategyFactory.INSTANCE, onError);
-    }
-
-    private static ServerEventLoop create(
-            String threadName, SelectStrategyFactory strategy, Consumer<Throwable> onError) {
-        try {
-            return Epoll.isAvailable()
-                    ? new ServerEventLoop(
-                            onError,
-                            group(threadName, onError, EpollIoHandler.newFactory(0, strategy)),
-                            EpollServerSocketChannel::new,
-                            EpollSocketChannel::new)
-                    : new ServerEventLoop(
-                            onError,
-                            group(threadName, onError, NioIoHandler.newFactory(SelectorProvider.provider(), strategy)),
-                            NioServerSocketChannel::new,
-                            NioSocketChannel::new);
-        } catch (NoClassDefFoundError e) {
-            throw new IllegalStateException(
-                    "the server needs Netty 4.2, but the class path has an older version. With Spring Boot 3.5, set the"
-                            + " property netty.version of your build to 4.2.18.Final or later.",
-                    e);
-        }
-    }
-
-    private static EventLoopGroup group(String threadName, Consumer<Throwable> onError, IoHandlerFactory handlers) {
-        return new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(threadName, true), handlers) {
-            @Override
-            protected IoEventLoop newChild(Executor executor, IoHandlerFactory factory, Object... arguments) {
-                return new GuardedEventLoop(this, executor, factory, onError);
-            }
-        };
-    }
-
-    /**
-     * Returns the strategy for waiting. With a single core, the client needs the core for its next request, so the
-     * thread sleeps at once.
-     */
-    private static SelectStrategy strategy() {
-        return Runtime.getRuntime().availableProcessors() > 1
-                ? new SpinThenBlockStrategy(SPIN_NANOS)
-                : DefaultSelectStrategyFactory.INSTANCE.newSelectStrategy();
-    }
-
     /** Loads the classes that {@link #create} needs. Another thread can do this early. */
     public static void preload() {
-        Epoll.isAvailable();
+        Transport.best(true);
         ByteBufAllocator.DEFAULT.ioBuffer().release();
     }
 
@@ -197,7 +173,10 @@ public final class ServerEventLoop implements AutoCloseable {
         return loop.inEventLoop();
     }
 
-    /** Ends the thread after the queued tasks. This method waits for that, unless the event loop itself calls it. */
+    /**
+     * Closes all sockets and ends the thread after the queued tasks. This method waits for that, unless the event loop
+     * itself calls it.
+     */
     @Override
     public void close() {
         group.shutdownGracefully(0, SHUTDOWN_SECONDS_MAX, TimeUnit.SECONDS);

@@ -46,6 +46,13 @@ public final class OptionTable {
             -1,
             "Number of connections that the operating system queues before the server accepts them. With -1"
                     + " the operating system decides.");
+    public static final ServerOption<Boolean> IO_URING = property(
+            "ioUring",
+            "baton.ioUring",
+            OptionType.flags(),
+            true,
+            "Whether the server uses io_uring for its sockets where Linux allows that. Otherwise it uses epoll, or NIO"
+                    + " on other systems.");
 
     // Time
 

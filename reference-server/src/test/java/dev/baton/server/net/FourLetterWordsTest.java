@@ -1,6 +1,7 @@
 package dev.baton.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
@@ -14,6 +15,7 @@ import dev.baton.wire.session.ConnectResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -81,12 +83,16 @@ class FourLetterWordsTest {
             assertThat(ask(server, "wchs")).isEqualTo("1 connections watching 1 paths\nTotal watches:1\n");
             assertThat(ask(server, "wchc")).isEqualTo(id + "\n\t/eph4lw\n\n");
             assertThat(ask(server, "wchp")).isEqualTo("/eph4lw\n\t" + id + "\n\n");
-            assertThat(ask(server, "dump"))
-                    .matches("(?s)SessionTracker dump:\\nSession Sets \\(1\\)/\\(1\\):\\n1 expire at .+:\\n\\t" + id
-                            + "\\nephemeral nodes dump:\\nSessions with Ephemerals \\(1\\):\\n" + id
-                            + ":\\n\\t/eph4lw\\n"
-                            + "Connections dump:\\nConnections Sets \\(1\\)/\\(2\\):\\n1 expire at .+:\\n\\tip: " + peer
-                            + " sessionId: " + id + "\\n");
+            // The server can answer before it has counted the ends of the earlier connections.
+            await().pollDelay(Duration.ZERO)
+                    .untilAsserted(() -> assertThat(ask(server, "dump"))
+                            .matches("(?s)SessionTracker dump:\\nSession Sets \\(1\\)/\\(1\\):\\n1 expire at .+:\\n\\t"
+                                    + id
+                                    + "\\nephemeral nodes dump:\\nSessions with Ephemerals \\(1\\):\\n" + id
+                                    + ":\\n\\t/eph4lw\\n"
+                                    + "Connections dump:\\nConnections Sets \\(1\\)/\\(2\\):\\n1 expire at .+:\\n\\tip: "
+                                    + peer
+                                    + " sessionId: " + id + "\\n"));
             assertThat(ask(server, "mntr"))
                     .contains("zk_server_state\tstandalone\n")
                     .contains("zk_znode_count\t" + ZNODES + "\n")

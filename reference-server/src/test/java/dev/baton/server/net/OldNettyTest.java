@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 /** Starts the server without classes of Netty. Spring Boot 3.5 brings Netty 4.1, which lacks some of them. */
 class OldNettyTest {
     /**
-     * Loads the class path again, without the classes for epoll. They would load their native library a second time, and
-     * its end would break the other tests.
+     * Loads the class path again, without a class of Netty 4.2 and without the native transports. They would load their
+     * libraries a second time, and the end of those would break the other tests.
      */
     private static final class OldNetty extends URLClassLoader {
         OldNetty() {
@@ -37,7 +37,7 @@ class OldNettyTest {
 
         @Override
         protected Class<?> findClass(String name) throws ClassNotFoundException {
-            if (name.startsWith("io.netty.channel.epoll.")) {
+            if (name.matches("io\\.netty\\.channel\\.(IoHandler|epoll\\..*|uring\\..*)")) {
                 throw new ClassNotFoundException(name);
             }
             return super.findClass(name);

@@ -47,7 +47,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         HANDSHAKE,
         OPEN,
         /** The server answers a four-letter word and ignores the rest. */
-        WORD
+        WORD,
+        /** The server closes the connection. With TLS or io_uring, bytes can still arrive. */
+        REFUSED
     }
 
     private final SocketClientChannel channel;
@@ -92,6 +94,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         endHandshake();
+        channel.onClosed();
         if (checkTimer != null) {
             checkTimer.cancel(false);
         }
@@ -105,7 +108,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf read = (ByteBuf) message;
         try {
-            if (channel.isEnding() || state == State.WORD) {
+            if (channel.isEnding() || state == State.WORD || state == State.REFUSED) {
                 return;
             }
             acceptor.received(read.readableBytes());
@@ -252,6 +255,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void refuse(RefusalReason reason) {
+        state = State.REFUSED;
         acceptor.refuse(reason, channel.peer());
         frames.clear();
         channel.channel().close();

@@ -11,7 +11,9 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +34,7 @@ final class SocketClientChannel extends LoopClientChannel {
     private boolean abrupt;
     private boolean paused;
     private boolean checking;
+    private @Nullable Future<?> stallTimer;
 
     /** @param stalledMillis time limit without progress for a connection that is ending */
     SocketClientChannel(long id, RemoteClient peer, SocketChannel channel, long stalledMillis) {
@@ -127,17 +130,24 @@ final class SocketClientChannel extends LoopClientChannel {
 
     /** Closes the connection if the client reads nothing more. A slow client still receives everything. */
     private void closeWhenStalled(long before) {
-        channel.eventLoop()
-                .schedule(
-                        () -> {
-                            if (progress() <= before) {
-                                channel.close();
-                            } else if (channel.isActive()) {
-                                closeWhenStalled(progress());
-                            }
-                        },
-                        stalledMillis,
-                        TimeUnit.MILLISECONDS);
+        if (!channel.isActive()) {
+            return;
+        }
+        Runnable check = () -> {
+            if (progress() <= before) {
+                channel.close();
+            } else {
+                closeWhenStalled(progress());
+            }
+        };
+        stallTimer = channel.eventLoop().schedule(check, stalledMillis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Cancels the timer of a closed connection. Otherwise it would keep the connection in memory. */
+    void onClosed() {
+        if (stallTimer != null) {
+            stallTimer.cancel(false);
+        }
     }
 
     /** Keeps the connection if the client ends its output before it has the answer, as {@code nc -N} does. */
