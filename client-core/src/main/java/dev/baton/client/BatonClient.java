@@ -421,8 +421,8 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * Returns the rest of the session lease: the time for which the leader cannot have expired the session, by this
      * client's clock. The result is zero if there is no session, or if the leader may have expired it.
      *
-     * <p>Only an answered write or sync extends the lease. A client that only reads must send a
-     * {@link #sync(String)} now and then to extend it.
+     * <p>Only two writes or syncs, one after the other, extend the lease. A client that only reads must call
+     * {@link #sync(String)} twice now and then to extend it.
      */
     public Duration remainingLease() {
         return Duration.ofNanos(Math.max(0, driver.leaseExpiryNanos() - System.nanoTime()));
@@ -433,7 +433,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * thread.
      */
     @CanIgnoreReturnValue
-    public ListenerRegistration addListener(ConnectionStateListener listener) {
+    public ListenerRegistration addConnectionStateListener(ConnectionStateListener listener) {
         return driver.addListener(listener);
     }
 
@@ -469,7 +469,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
             }
         };
         // on the event loop, so that a slow callback of the application does not delay the result
-        try (ListenerRegistration unused = addRecipeListener(change -> decide.accept(change.current()))) {
+        try (ListenerRegistration unused = addRecipeListener(change -> decide.accept(change.state()))) {
             decide.accept(state());
             return connected.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {

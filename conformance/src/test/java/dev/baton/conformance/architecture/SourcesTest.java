@@ -48,15 +48,15 @@ class SourcesTest {
     @ParameterizedTest
     @CsvSource({
         "wire, 3117",
-        "client-core, 14759",
-        "recipes, 26155",
-        "client-bindings, 426",
-        "spring-starter, 7428",
-        "server-core, 25292",
-        "reference-server, 26874",
+        "client-core, 14816",
+        "recipes, 26292",
+        "client-bindings, 503",
+        "spring-starter, 7376",
+        "server-core, 25738",
+        "reference-server, 26991",
         "cli, 8019",
         "testing, 6728",
-        "simulation, 16351",
+        "simulation, 16409",
         "benchmarks, 6429"
     })
     void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {

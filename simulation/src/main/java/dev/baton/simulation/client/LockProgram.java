@@ -75,7 +75,7 @@ public final class LockProgram implements Program {
     public void onState(ConnectionStateChange change) {
         boolean toldLater = stepping;
         tell(
-                switch (change.current()) {
+                switch (change.state()) {
                     case CONNECTED -> participant -> participant.sessionUp(change.newSessionId());
                     case CONNECTING, SUSPENDED, READ_ONLY -> ContentionMachine::sessionDown;
                     case LOST -> participant -> participant.sessionLost(change.oldSessionId());
@@ -83,7 +83,7 @@ public final class LockProgram implements Program {
                 });
         ViolationError.unless(
                 toldLater
-                        || change.current() != ConnectionState.LOST
+                        || change.state() != ConnectionState.LOST
                         || hold == Hold.NONE
                         || owner != change.oldSessionId(),
                 "G16",
@@ -277,13 +277,17 @@ public final class LockProgram implements Program {
 
     // ---- the lease ----
 
+    private void sync(Runnable then) {
+        client.submit(new Sync.Request(PARENT), PARENT, (response, zxid, error) -> then.run());
+    }
+
     private void tick() {
         long period = Math.max(SimContext.MILLI, client.timeoutNanos() / TICKS);
         if (machine != null) {
             boolean proven = client.safeUntilNanos() - workload.context.now() > period * (TICKS - TICKS / 3);
             if (!proven && !renewing && client.isConnected()) {
                 renewing = true;
-                client.submit(new Sync.Request(PARENT), PARENT, (response, zxid, error) -> renewing = false);
+                sync(() -> sync(() -> renewing = false));
             }
         }
         long wait = period;
