@@ -53,7 +53,7 @@ class SourcesTest {
         "client-bindings, 503",
         "spring-starter, 7376",
         "server-core, 25764",
-        "reference-server, 26853",
+        "reference-server, 27009",
         "cli, 8019",
         "testing, 6728",
         "simulation, 16415",
