@@ -114,7 +114,8 @@ public final class ServerEventLoop implements AutoCloseable {
 
     /** Loads the classes that {@link #create} needs. Another thread can do this early. */
     public static void preload() {
-        Transport.best(true);
+        // The options are not known yet, and they can forbid io_uring.
+        Transport.best(false);
         ByteBufAllocator.DEFAULT.ioBuffer().release();
     }
 

@@ -52,10 +52,9 @@ public enum Transport {
                             + " property netty.version of your build to 4.2.18.Final or later.",
                     e);
         }
-        if (ioUringWanted && hasIoUring()) {
-            return IO_URING;
-        }
-        return Epoll.isAvailable() ? EPOLL : NIO;
+        // Epoll comes first. If another thread loads it or InetAddress while the library of io_uring loads, both hang.
+        Transport fallback = Epoll.isAvailable() ? EPOLL : NIO;
+        return ioUringWanted && hasIoUring() ? IO_URING : fallback;
     }
 
     private static boolean hasIoUring() {
