@@ -52,7 +52,7 @@ class SourcesTest {
         "recipes, 26292",
         "client-bindings, 503",
         "spring-starter, 7376",
-        "server-core, 25764",
+        "server-core, 25795",
         "reference-server, 27009",
         "cli, 8019",
         "testing, 6728",

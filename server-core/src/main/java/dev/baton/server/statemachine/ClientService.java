@@ -17,7 +17,6 @@ import dev.baton.server.verify.Verify;
 import dev.baton.server.watch.WatchManager;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.log.LogEntry;
-import dev.baton.wire.io.WireReader;
 import dev.baton.wire.session.ConnectRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -38,13 +37,13 @@ final class ClientService {
     final SessionExpirer expirer;
     final SnapshotScheduler snapshots;
     final ConfigZnode configZnode;
+    final EntryValidator entries;
     private final ServerContext context;
     private final DataTree tree;
     private final ServerCounters counters;
     private final TxnPreparer preparer;
     private final ReplyWriter replies;
     private final Reaper reaper;
-    private final WireReader reader = new WireReader(new byte[0]);
 
     ClientService(ServerContext context, RecoveredState state, MemberMonitor monitor) {
         this.context = context;
@@ -77,6 +76,7 @@ final class ClientService {
         reaper = new Reaper(context, proposer, preparer);
         snapshots = new SnapshotScheduler(context, state);
         configZnode = new ConfigZnode(context, watches);
+        entries = new EntryValidator(features.reconfig());
     }
 
     /** Returns the content of the znode that the authentication scheme {@code key} uses. */
@@ -125,6 +125,7 @@ final class ClientService {
                 context.connections.end(connection, true, CloseReason.NOT_SERVING);
             }
         }
+        entries.clear();
         proposer.clear();
         requests.clear();
         sessionManager.end();
@@ -205,8 +206,7 @@ final class ClientService {
             entry = prepared.entry();
         } else {
             // Another leader has made it, perhaps from a write that this learner forwarded.
-            reader.reset(committed.bytes(), 0, committed.bytes().length);
-            entry = TxnEntry.decode(reader);
+            entry = entries.decode(committed);
             write = proposer.pollForwarded(entry.header());
         }
         if (write != null) {

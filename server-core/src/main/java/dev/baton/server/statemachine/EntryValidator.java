@@ -5,13 +5,20 @@ import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.wire.io.WireReader;
+import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks transactions from a leader before they reach the log. If a member found a defect only while applying a
- * transaction, it would have to stop and could not start again.
+ * transaction, it would have to stop and could not start again. A serving learner keeps the decoded transaction until
+ * its commit, so it decodes each entry once.
  */
 final class EntryValidator {
+    private record Decoded(LogEntry entry, TxnEntry txn) {}
+
+    /** The checked transactions that wait for their commits. The leader's limit of proposals bounds them. */
+    private final ArrayDeque<Decoded> uncommitted = new ArrayDeque<>();
+
     private final WireReader reader = new WireReader(new byte[0]);
     private final boolean readsConfigurations;
 
@@ -23,23 +30,46 @@ final class EntryValidator {
     /**
      * Returns the defect of the transaction in a message. Returns null if the transaction is sound or the message
      * contains none.
+     *
+     * @param keep whether {@link #decode} will need the transaction soon
      */
     @Nullable
-    String defectOf(PeerMessage message) {
+    String defectOf(PeerMessage message, boolean keep) {
         return switch (message.kind()) {
-            case PROPOSAL -> defectOf(((PeerMessage.Proposal) message).entry());
-            case INFORM -> defectOf(((PeerMessage.Inform) message).entry());
-            case INFORM_AND_ACTIVATE -> defectOf(((PeerMessage.InformAndActivate) message).entry());
+            case PROPOSAL -> defectOf(((PeerMessage.Proposal) message).entry(), keep);
+            case INFORM -> defectOf(((PeerMessage.Inform) message).entry(), keep);
+            case INFORM_AND_ACTIVATE -> defectOf(((PeerMessage.InformAndActivate) message).entry(), keep);
             default -> null;
         };
     }
 
-    private @Nullable String defectOf(LogEntry entry) {
+    /** Returns the transaction in a committed entry. It decodes the entry only if the check has not kept the result. */
+    TxnEntry decode(LogEntry committed) {
+        Decoded first = uncommitted.peek();
+        return first != null && first.entry().equals(committed)
+                ? uncommitted.remove().txn()
+                : read(committed);
+    }
+
+    /** Drops the kept transactions, because the next leader may replace them. */
+    void clear() {
+        uncommitted.clear();
+    }
+
+    private TxnEntry read(LogEntry entry) {
+        reader.reset(entry.bytes(), 0, entry.bytes().length);
+        return TxnEntry.decode(reader);
+    }
+
+    private @Nullable String defectOf(LogEntry entry, boolean keep) {
         try {
-            reader.reset(entry.bytes(), 0, entry.bytes().length);
-            long zxid = TxnEntry.decode(reader).zxid();
+            TxnEntry txn = read(entry);
+            long zxid = txn.zxid();
             if (readsConfigurations) {
                 entry.ensembleConfig();
+            }
+            if (keep) {
+                uncommitted.add(new Decoded(entry, txn));
             }
             return zxid == entry.zxid()
                     ? null

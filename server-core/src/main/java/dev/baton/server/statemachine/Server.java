@@ -56,7 +56,6 @@ public final class Server implements PeerListener {
     private final MemberMonitor monitor;
     private final ClientService service;
     private final TreeSender treeSender;
-    private final EntryValidator entries;
     private final ServerView view;
     private boolean started;
     private boolean halted;
@@ -79,7 +78,6 @@ public final class Server implements PeerListener {
         service = new ClientService(context, state, monitor);
         treeSender =
                 new TreeSender(context.out, context.tree, config.snapshots().oldStateBytesMax());
-        entries = new EntryValidator(config.features().reconfig());
         view = new ServerView(context, service, monitor, trends);
         shown = context.zabConfig.ensembleConfig();
     }
@@ -331,7 +329,7 @@ public final class Server implements PeerListener {
     @Override
     public void received(long peer, PeerMessage message) {
         monitor.heard(peer);
-        String defect = entries.defectOf(message);
+        String defect = service.entries.defectOf(message, context.isServing() && peer == zab.master());
         if (defect != null) {
             zab.refuse(peer, defect);
             takeResultsAndResume();
