@@ -442,6 +442,9 @@ public final class Election {
             propose(better ? vote : initial.inRound(round), better ? notification.ensemble() : EnsembleId.NONE);
         } else if (beats(vote, proposal)) {
             propose(vote, notification.ensemble());
+        } else if (beats(proposal, vote)) {
+            // The sender may have missed the proposal while it still had a leader, or while it waited for its disk.
+            send(from);
         }
         looking.put(from, notification);
         reconsider(nowNanos);

@@ -11,10 +11,27 @@ class ElectionTest {
                     to 2: LOOKING 1(0x100000005 e1)/r1
                     to 3: LOOKING 1(0x100000005 e1)/r1
                 10 from 2: LOOKING 2(0x100000003 e1)/r1
+                    to 2: LOOKING 1(0x100000005 e1)/r1
                 20 from 2: LOOKING 1(0x100000005 e1)/r1
                 199 deadline
                 220 deadline
                     decides LEADING 1
+                """);
+    }
+
+    /** Member 1 still followed the dead leader when the first vote arrived. The repetition would come after 200 ms. */
+    @Test
+    void aVoterThatHasMissedTheBetterVoteGetsItAtOnce() {
+        ElectionTranscript.play(2, 3, ElectionSettings.DEFAULTS.decidingWhenReachableAgree(), """
+                0 reach 1
+                    to 1: LOOKING none/r0
+                0 start 0x100000005 e1
+                    to 1: LOOKING 2(0x100000005 e1)/r1
+                    to 3: LOOKING 2(0x100000005 e1)/r1
+                10 from 1: LOOKING 1(0x100000005 e1)/r1
+                    to 1: LOOKING 2(0x100000005 e1)/r1
+                11 from 1: LOOKING 2(0x100000005 e1)/r1
+                    decides LEADING 2
                 """);
     }
 
@@ -77,6 +94,7 @@ class ElectionTest {
                 300 from 1: LOOKING 1(0x100000004 e1)/r1
                     to 1: LOOKING 3(0x100000005 e1)/r1
                     to 2: LOOKING 3(0x100000005 e1)/r1
+                    to 1: LOOKING 3(0x100000005 e1)/r1
                 310 from 2: LOOKING 3(0x100000005 e1)/r1
                 510 deadline
                     decides LEADING 3
@@ -119,6 +137,7 @@ class ElectionTest {
                     to 3: LOOKING 2(0x100000005 e1)/r1
                 3 silent 3
                 4 from 3: LOOKING 3(0x100000004 e1)/r1
+                    to 3: LOOKING 2(0x100000005 e1)/r1
                 10 from 1: LOOKING 2(0x100000005 e1)/r1
                 209 deadline
                     to 1: LOOKING 2(0x100000005 e1)/r1
@@ -135,6 +154,7 @@ class ElectionTest {
                     to 2: LOOKING 1(0x200000001 e2)/r1
                     to 3: LOOKING 1(0x200000001 e2)/r1
                 10 from 3: LOOKING 3(0x1000000ff e1)/r1
+                    to 3: LOOKING 1(0x200000001 e2)/r1
                 11 from 2: LOOKING 2(0x200000001 e2)/r1
                     to 2: LOOKING 2(0x200000001 e2)/r1
                     to 3: LOOKING 2(0x200000001 e2)/r1
