@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Limits the number of source files that a reader must know to follow one lock. */
 class LockSizeIT extends RecipeSuite {
-    /** The number may only fall. It includes two exceptions, which the JVM loads to verify the code. */
-    private static final int FILES_MAX = 33;
+    /** The number may only fall. */
+    private static final int FILES_MAX = 26;
 
     /** Loads the recipes again, and notes their source files. */
     private static final class CountingLoader extends ClassLoader {

@@ -21,7 +21,7 @@ import dev.baton.recipes.internal.node.OrderedNotifier;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.SerialExecutor;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
-import dev.baton.recipes.internal.statemachine.NotAdmittedReason;
+import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -227,6 +227,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
 
         @Override
         public boolean admitted(HeldNode held) {
+            held.logNoLoss();
             held.lost().thenAccept(loss -> postIfCurrent(() -> machine.lost(reasonOf(loss))));
             postIfCurrent(() -> {
                 node = held;

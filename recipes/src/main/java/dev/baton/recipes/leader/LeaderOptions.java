@@ -2,8 +2,8 @@ package dev.baton.recipes.leader;
 
 import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.internal.contention.HealthChecker;
-import dev.baton.recipes.internal.node.HostName;
 import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.lock.LockOwner;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -83,9 +83,11 @@ public final class LeaderOptions {
     }
 
     String id() {
-        return id.isEmpty()
-                ? HostName.hostName() + ":" + ProcessHandle.current().pid()
-                : id;
+        if (!id.isEmpty()) {
+            return id;
+        }
+        LockOwner here = LockOwner.UNNAMED.forCurrentThread();
+        return here.host() + ":" + here.pid();
     }
 
     Layout layout() {

@@ -12,7 +12,7 @@ import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.HeldNode;
 import dev.baton.recipes.internal.contention.SessionMonitor;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.NotAdmittedReason;
+import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
 import dev.baton.wire.path.ZnodePath;
 import java.util.List;
 import java.util.Optional;
@@ -55,16 +55,6 @@ final class Acquisition<T> implements ContentionDriver.Listener {
                 .start(monitor);
     }
 
-    /** Returns the result of an acquisition, which is empty after a {@link LockTimeoutException}. */
-    static CompletableFuture<Optional<LockHandle>> emptyAfterTimeout(CompletableFuture<LockHandle> acquisition) {
-        CompletableFuture<Optional<LockHandle>> outcome = acquisition
-                .thenApply(Optional::of)
-                .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof LockTimeoutException
-                        ? CompletableFuture.completedFuture(Optional.empty())
-                        : CompletableFuture.failedFuture(error));
-        return RecipeUtils.cancelling(acquisition, outcome, taken -> taken.ifPresent(LockHandle::release));
-    }
-
     private CompletableFuture<T> start(SessionMonitor monitor) {
         ContentionDriver driver = ContentionDriver.start(monitor, spec, this);
         result.whenComplete((handle, error) -> {
@@ -85,31 +75,13 @@ final class Acquisition<T> implements ContentionDriver.Listener {
         if (reason == NotAdmittedReason.BUSY && whenBusy != null) {
             result.complete(whenBusy);
         } else {
-            result.completeExceptionally(errorOf(reason, cause));
+            result.completeExceptionally(LockFailures.notAdmitted(client, spec, reason, cause));
         }
     }
 
     @Override
     public void lost(LostReason reason) {
-        result.completeExceptionally(new LockLostException(context(), "lost during its acquisition: " + reason));
-    }
-
-    private Throwable errorOf(NotAdmittedReason reason, @Nullable Throwable cause) {
-        return switch (reason) {
-            case TIMEOUT -> new LockTimeoutException(context(), spec.timeout(), RecipeUtils.describeState(client));
-            case CANCELLED -> new CancellationException("the acquisition of " + spec.parent() + " was cancelled");
-            case REPLACED_NODE_GONE -> new LockLostException(context(), "the write lock was lost");
-            case NOT_OURS -> new LockLostException(context(), "this session does not hold it");
-            case BUSY ->
-                spec.existing() != null
-                        ? new LockLostException(context(), "this session only waited for it, and waits no longer")
-                        : new IllegalStateException("an acquisition that waits cannot end with BUSY");
-            case CLOSED, REFUSED -> cause != null ? cause : new ClientClosedException(context(), Applied.NO);
-        };
-    }
-
-    private ErrorContext context() {
-        return new ErrorContext("lock", spec.parent(), client.lastZxid());
+        result.completeExceptionally(LockFailures.lostDuringAcquisition(client, spec, reason));
     }
 
     /** Returns the path, or throws an exception if it cannot be the path of a lock. */

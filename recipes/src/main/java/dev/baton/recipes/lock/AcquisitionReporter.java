@@ -3,7 +3,6 @@ package dev.baton.recipes.lock;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.Followable;
 import dev.baton.recipes.internal.node.OrderedNotifier;
 import java.time.Duration;
 import java.util.Optional;
@@ -65,15 +64,14 @@ final class AcquisitionReporter {
         long heldSince = System.nanoTime();
         // first: the handle may be released already
         calls.publish(listener -> listener.onAcquired(path, waited));
-        Followable.<LockState>follow(
+        DerivedHandle.follow(
                 handle,
                 state -> {
                     if (state == LockState.RELEASED) {
                         Duration held = since(heldSince);
                         tell(listener -> listener.onReleased(path, held));
                     }
-                },
-                handle::addListener);
+                });
         CallbackFuture.sourceOf(handle.lost()).thenAccept(reason -> {
             Duration held = since(heldSince);
             tell(listener -> listener.onLost(path, held, reason));

@@ -8,7 +8,6 @@ import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.Followable;
 import dev.baton.recipes.internal.node.OrderedNotifier;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import java.time.Duration;
@@ -17,21 +16,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** The handle of one member of a {@link CohortLock}. The members share one acquisition. */
-final class CohortHandle implements LockHandle, Followable<LockState> {
+final class CohortHandle extends DerivedHandle {
     private final LockHandle shared;
     private final Runnable leave;
-    private final CompletableFuture<LostReason> lost;
     private final AtomicBoolean released = new AtomicBoolean();
-    private final OrderedNotifier<LockState> states = new OrderedNotifier<>();
     private final ListenerRegistration sharedStates;
-    private final Callbacks callbacks;
 
     CohortHandle(LockHandle shared, Runnable leave) {
+        super(shared);
         this.shared = shared;
         this.leave = leave;
-        this.lost = new CompletableFuture<>();
-        this.sharedStates = Followable.<LockState>follow(shared, this::publish, shared::addListener);
-        this.callbacks = Followable.callbacksOf(shared);
+        this.sharedStates = follow(shared, this::publish);
         CallbackFuture.sourceOf(shared.lost()).thenAccept(reason -> {
             if (!released.get()) {
                 lost.complete(reason);
@@ -83,30 +78,8 @@ final class CohortHandle implements LockHandle, Followable<LockState> {
     }
 
     @Override
-    public CompletableFuture<LostReason> lost() {
-        return callbacks.result(lost.copy());
-    }
-
-    @Override
     public CompletableFuture<Void> revocationRequested() {
         return shared.revocationRequested();
-    }
-
-    @Override
-    public ListenerRegistration addListener(Consumer<LockState> listener) {
-        return callbacks.subscribe(this::follow, listener);
-    }
-
-    @Override
-    public ListenerRegistration follow(Consumer<LockState> listener) {
-        ListenerRegistration registration = states.subscribe(listener);
-        states.deliver();
-        return registration;
-    }
-
-    @Override
-    public Callbacks callbacks() {
-        return callbacks;
     }
 
     @Override

@@ -250,7 +250,7 @@ public final class DistributedSemaphore implements AutoCloseable {
     public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(int permits, Duration timeout) {
         CompletableFuture<Optional<LockHandle>> outcome = timeout.isZero()
                 ? new PermitAcquisition(this, checked(permits), false, client.operationTimeout()).start()
-                : Acquisition.emptyAfterTimeout(waitFor(permits, timeout));
+                : LockFailures.emptyAfterTimeout(waitFor(permits, timeout));
         return callbacks.result(outcome, taken -> taken.ifPresent(LockHandle::release));
     }
 

@@ -2,6 +2,7 @@ package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.error.BatonException;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import java.time.Duration;
@@ -61,7 +62,7 @@ public interface FencedLock {
      */
     @CheckReturnValue
     default CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Duration timeout) {
-        return timeout.isZero() ? tryAcquireAsync() : Acquisition.emptyAfterTimeout(acquireAsync(timeout));
+        return timeout.isZero() ? tryAcquireAsync() : LockFailures.emptyAfterTimeout(acquireAsync(timeout));
     }
 
     /**
@@ -110,11 +111,10 @@ public interface FencedLock {
         if (timeout.isZero()) {
             return tryAcquire();
         }
-        try {
-            return Optional.of(acquire(timeout));
-        } catch (LockTimeoutException e) {
-            return Optional.empty();
-        }
+        QueueLock.checkBlockingCall(this);
+        return RecipeUtils.await(
+                LockFailures.emptyAfterTimeout(CallbackFuture.awaited(acquireAsync(timeout))),
+                handle -> handle.ifPresent(LockHandle::release));
     }
 
     /**

@@ -8,7 +8,6 @@ import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.internal.contention.LeaseWatchdog;
-import dev.baton.recipes.internal.node.Followable;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import java.time.Duration;
@@ -51,7 +50,7 @@ public final class LockContext implements FencedLease {
 
     static <T> T run(String path, LockHandle handle, LockedTask<T> task) throws InterruptedException {
         LockContext context = new LockContext(handle);
-        ListenerRegistration states = Followable.follow(handle, context::onState, handle::addListener);
+        ListenerRegistration states = DerivedHandle.follow(handle, context::onState);
         try {
             context.watchdog.check();
             if (context.isCancelled()) {

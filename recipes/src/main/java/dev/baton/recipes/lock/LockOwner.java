@@ -1,8 +1,14 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.recipes.internal.node.HostName;
+import dev.baton.recipes.internal.node.RecipeTimer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The owner of a lock, as operators and other clients see it. Immutable: each {@code with} method returns a changed
@@ -19,6 +25,9 @@ public final class LockOwner {
 
     /** An owner without names. */
     public static final LockOwner UNNAMED = new LockOwner("", "", "", 0, "", "");
+
+    /** The name of this machine; null before its first use. */
+    private static volatile @Nullable String thisHost;
 
     private final Values values;
 
@@ -75,15 +84,46 @@ public final class LockOwner {
         return values.trace;
     }
 
-    /** Returns this owner with the host, the process and the calling thread. */
-    LockOwner forCurrentThread() {
+    /** Returns this owner with the host, the process and the calling thread, as an acquisition writes it. */
+    public LockOwner forCurrentThread() {
         return new LockOwner(
                 service(),
                 instance(),
-                HostName.hostName(),
+                hostName(),
                 ProcessHandle.current().pid(),
                 Thread.currentThread().getName(),
                 trace());
+    }
+
+    /** Returns the name of this machine, or an empty text while the client does not know it. Never blocks. */
+    static String hostName() {
+        String known = thisHost;
+        if (known == null) {
+            known = atHand(Path.of("/proc/sys/kernel/hostname"));
+            thisHost = known;
+            if (known.isEmpty()) {
+                // the system can send requests for this
+                RecipeTimer.background(() -> thisHost = fromSystem());
+            }
+        }
+        return known;
+    }
+
+    /** Asks the operating system. Returns an empty text if it does not know the name. */
+    static String atHand(Path kernels) {
+        try {
+            return Files.readString(kernels).strip();
+        } catch (IOException notThisSystem) {
+            return "";
+        }
+    }
+
+    private static String fromSystem() {
+        try {
+            return InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            return "";
+        }
     }
 
     /** Returns the data of the participant's znode. */

@@ -6,7 +6,6 @@ import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.Followable;
 import dev.baton.recipes.internal.node.OrderedNotifier;
 import java.time.Duration;
 import java.util.List;
@@ -16,21 +15,18 @@ import java.util.function.Consumer;
 /**
  * The handle of a {@link MultiLock} or of several permits: the handles of the parts, in the order of their acquisition.
  */
-final class MultiHandle implements LockHandle, Followable<LockState> {
+final class MultiHandle extends DerivedHandle {
     private final List<LockHandle> parts;
-    private final CompletableFuture<LostReason> lost = new CompletableFuture<>();
     private final CompletableFuture<Void> revocation = new CompletableFuture<>();
-    private final Callbacks callbacks;
-    private final OrderedNotifier<LockState> states = new OrderedNotifier<>(LockState.HELD);
 
     // guarded by this
     private LockState last = LockState.HELD;
 
     MultiHandle(List<LockHandle> parts) {
+        super(parts.get(0));
         this.parts = List.copyOf(parts);
-        this.callbacks = Followable.callbacksOf(parts.get(0));
         for (LockHandle part : this.parts) {
-            Followable.<LockState>follow(part, state -> partChanged(), part::addListener);
+            follow(part, state -> partChanged());
             CallbackFuture.sourceOf(part.lost()).thenAccept(this::partLost);
             CallbackFuture.sourceOf(part.revocationRequested()).thenRun(() -> revocation.complete(null));
         }
@@ -101,30 +97,8 @@ final class MultiHandle implements LockHandle, Followable<LockState> {
     }
 
     @Override
-    public CompletableFuture<LostReason> lost() {
-        return callbacks.result(lost.copy());
-    }
-
-    @Override
     public CompletableFuture<Void> revocationRequested() {
         return callbacks.result(revocation.copy());
-    }
-
-    @Override
-    public ListenerRegistration addListener(Consumer<LockState> listener) {
-        return callbacks.subscribe(states, listener);
-    }
-
-    @Override
-    public ListenerRegistration follow(Consumer<LockState> listener) {
-        ListenerRegistration registration = states.subscribe(listener);
-        states.deliver();
-        return registration;
-    }
-
-    @Override
-    public Callbacks callbacks() {
-        return callbacks;
     }
 
     @Override

@@ -11,7 +11,6 @@ import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.HealthChecker;
 import dev.baton.recipes.internal.contention.HeldNode;
 import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.Followable;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.wire.path.ZnodePath;
@@ -24,14 +23,11 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /** The handle of a lock or a permit with one znode. */
-final class NodeHandle implements LockHandle, Followable<LockState> {
-    private static final Logger LOG = SafeLogger.of(Mutex.class);
-
-    private final HeldNode held;
+final class NodeHandle implements LockHandle {
+    final HeldNode held;
 
     private NodeHandle(HeldNode held) {
         this.held = held;
-        held.lost().thenAccept(this::logLoss);
     }
 
     /**
@@ -51,12 +47,6 @@ final class NodeHandle implements LockHandle, Followable<LockState> {
             parts.add(part);
         }
         return parts.size() == 1 ? parts.get(0) : new MultiHandle(parts);
-    }
-
-    private void logLoss(LostReason reason) {
-        if (reason != LostReason.CLIENT_CLOSED) {
-            LOG.warn("the lock is lost reason={} {}", reason, held);
-        }
     }
 
     private void limitHold(LockOptions options) {
@@ -117,9 +107,7 @@ final class NodeHandle implements LockHandle, Followable<LockState> {
     @Override
     public void requireHeld() {
         if (!isHeld()) {
-            LockState now = state();
-            throw RecipeUtils.withStackTrace(new LockLostException(
-                    context(), now == LockState.HELD ? "the session lease has ended" : now.toString()));
+            throw LockFailures.notHeld(held);
         }
     }
 
@@ -130,27 +118,17 @@ final class NodeHandle implements LockHandle, Followable<LockState> {
 
     @Override
     public CompletableFuture<LostReason> lost() {
-        return callbacks().result(held.lost());
+        return held.callbacks().result(held.lost());
     }
 
     @Override
     public CompletableFuture<Void> revocationRequested() {
-        return callbacks().result(held.revocation());
+        return held.callbacks().result(held.revocation());
     }
 
     @Override
     public ListenerRegistration addListener(Consumer<LockState> listener) {
-        return callbacks().subscribe(this::follow, listener);
-    }
-
-    @Override
-    public ListenerRegistration follow(Consumer<LockState> listener) {
-        return held.addListener(listener);
-    }
-
-    @Override
-    public Callbacks callbacks() {
-        return held.callbacks();
+        return held.callbacks().subscribe(held::addListener, listener);
     }
 
     @Override
@@ -160,19 +138,13 @@ final class NodeHandle implements LockHandle, Followable<LockState> {
 
     @Override
     public void release() {
-
         held.release();
     }
 
     @Override
     public CompletableFuture<Void> releaseAsync() {
         release();
-        return callbacks().result(held.gone());
-    }
-
-    private ErrorContext context() {
-        return new ErrorContext(
-                "lock", ZnodePath.parent(held.path()), held.client().lastZxid());
+        return held.callbacks().result(held.gone());
     }
 
     @Override

@@ -10,7 +10,7 @@ import dev.baton.recipes.internal.contention.ContentionDriver;
 import dev.baton.recipes.internal.contention.HeldNode;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.statemachine.NotAdmittedReason;
+import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class AcquisitionTest {
     private final CompletableFuture<LockHandle> acquisition = new CompletableFuture<>();
-    private final CompletableFuture<Optional<LockHandle>> result = Acquisition.emptyAfterTimeout(acquisition);
+    private final CompletableFuture<Optional<LockHandle>> result = LockFailures.emptyAfterTimeout(acquisition);
     private final LockHandle handle = mock(LockHandle.class);
 
     @Test

@@ -5,7 +5,7 @@ import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.ContentionMachine;
-import dev.baton.recipes.internal.statemachine.NotAdmittedReason;
+import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
 import dev.baton.recipes.internal.statemachine.OwnNode;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;

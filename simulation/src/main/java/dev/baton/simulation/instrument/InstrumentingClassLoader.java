@@ -36,7 +36,7 @@ public final class InstrumentingClassLoader extends ClassLoader {
                     "dev/baton/recipes/internal/node/RecipeTimer.afterNanos",
                     "dev/baton/recipes/internal/node/RecipeTimer.background",
                     "dev/baton/recipes/internal/node/RecipeTimer.runOnNewThread",
-                    "dev/baton/recipes/internal/node/HostName.hostName")
+                    "dev/baton/recipes/lock/LockOwner.hostName")
             .stream()
             .collect(Collectors.toUnmodifiableMap(call -> call, call -> HOME + "SimulatedJdk"));
 

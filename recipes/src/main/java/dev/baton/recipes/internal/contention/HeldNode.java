@@ -4,16 +4,19 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.OrderedNotifier;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** The node of an admitted participant, with its session and its state. Thread-safe. */
 public final class HeldNode {
-
+    private static final Logger LOG = SafeLogger.of(HeldNode.class);
     private static final int MARGIN = 16;
     private static final long MARGIN_NANOS_MAX = 250_000_000;
 
@@ -25,7 +28,10 @@ public final class HeldNode {
     private final Callbacks callbacks;
     private final CompletableFuture<LostReason> lost = new CompletableFuture<>();
     private final CompletableFuture<Void> revocation = new CompletableFuture<>();
-    private final OrderedNotifier<LockState> states = new OrderedNotifier<>(LockState.HELD);
+    private volatile boolean warnsOfLoss = true;
+
+    /** Null until the first listener, because most locks have none. Set only under the monitor. */
+    private volatile @Nullable OrderedNotifier<LockState> states;
 
     /** Changed only under the monitor. */
     private volatile LockState state = LockState.HELD;
@@ -102,8 +108,16 @@ public final class HeldNode {
      * loop, so it must be fast and run no code of the user.
      */
     public ListenerRegistration addListener(Consumer<LockState> listener) {
-        ListenerRegistration registration = states.subscribe(listener);
-        states.deliver();
+        ListenerRegistration registration;
+        synchronized (this) {
+            OrderedNotifier<LockState> notifier = states;
+            if (notifier == null) {
+                notifier = new OrderedNotifier<>(state);
+                states = notifier;
+            }
+            registration = notifier.subscribe(listener);
+        }
+        deliver();
         return registration;
     }
 
@@ -117,7 +131,7 @@ public final class HeldNode {
         }
         // first, since the next participant waits for it
         driver.abandon();
-        states.deliver();
+        deliver();
         return true;
     }
 
@@ -130,8 +144,7 @@ public final class HeldNode {
             return false;
         }
         // first: a task under the lock must stop before the next participant is admitted
-        states.deliver();
-        lost.complete(reason);
+        reportLoss(reason);
         driver.abandon();
         return true;
     }
@@ -157,9 +170,21 @@ public final class HeldNode {
     /** Changes the state to lost, unless the node was lost or released before. */
     void lose(LostReason reason) {
         if (end(LockState.LOST)) {
-            states.deliver();
-            lost.complete(reason);
+            reportLoss(reason);
         }
+    }
+
+    private void reportLoss(LostReason reason) {
+        deliver();
+        lost.complete(reason);
+        if (warnsOfLoss && reason != LostReason.CLIENT_CLOSED) {
+            LOG.warn("the lock is lost reason={} {}", reason, this);
+        }
+    }
+
+    /** Turns off the warning after a loss, for a recipe that logs its own. */
+    public void logNoLoss() {
+        warnsOfLoss = false;
     }
 
     void revocationRequested() {
@@ -209,22 +234,36 @@ public final class HeldNode {
             if (state != from) {
                 return;
             }
-            state = to;
-            states.publish(to);
+            publish(to);
         }
-        states.deliver();
+        deliver();
     }
 
-    /** Publishes a final state. The caller must call {@code states.deliver()}. */
+    /** Publishes a final state. The caller must call {@code deliver()}. */
     private boolean end(LockState last) {
         synchronized (this) {
             if (isOver()) {
                 return false;
             }
-            state = last;
-            states.publish(last);
+            publish(last);
         }
         return true;
+    }
+
+    /** Changes the state. The caller holds the monitor. */
+    private void publish(LockState next) {
+        state = next;
+        OrderedNotifier<LockState> notifier = states;
+        if (notifier != null) {
+            notifier.publish(next);
+        }
+    }
+
+    private void deliver() {
+        OrderedNotifier<LockState> notifier = states;
+        if (notifier != null) {
+            notifier.deliver();
+        }
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.baton.recipes.internal.statemachine;
 
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.statemachine.AdmissionRule.Decision;
+import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

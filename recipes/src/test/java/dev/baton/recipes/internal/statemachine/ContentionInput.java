@@ -1,5 +1,6 @@
 package dev.baton.recipes.internal.statemachine;
 
+import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
 import java.util.List;
 
 /** A call of a {@link ContentionMachine} as a value, so that tests can delay, repeat and compare it. */

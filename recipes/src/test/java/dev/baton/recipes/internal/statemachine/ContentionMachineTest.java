@@ -3,6 +3,7 @@ package dev.baton.recipes.internal.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.recipes.LostReason;
+import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
 import dev.baton.recipes.internal.statemachine.ContentionInput.Abandon;
 import dev.baton.recipes.internal.statemachine.ContentionInput.Created;
 import dev.baton.recipes.internal.statemachine.ContentionInput.Failed;

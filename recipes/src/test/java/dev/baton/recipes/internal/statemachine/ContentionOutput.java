@@ -1,6 +1,7 @@
 package dev.baton.recipes.internal.statemachine;
 
 import dev.baton.recipes.LostReason;
+import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
 import java.util.ArrayList;
 import java.util.List;
 

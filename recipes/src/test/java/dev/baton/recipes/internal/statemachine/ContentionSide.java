@@ -1,5 +1,6 @@
 package dev.baton.recipes.internal.statemachine;
 
+import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;

@@ -1,4 +1,4 @@
-package dev.baton.recipes.internal.node;
+package dev.baton.recipes.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,8 +11,8 @@ class HostNameTest {
     @Test
     void theNameOfTheOperatingSystemIsUsed(@TempDir Path directory) throws Exception {
         Path kernels = directory.resolve("hostname");
-        assertThat(HostName.atHand(kernels)).isEmpty();
+        assertThat(LockOwner.atHand(kernels)).isEmpty();
         Files.writeString(kernels, "by-kernel\n");
-        assertThat(HostName.atHand(kernels)).isEqualTo("by-kernel");
+        assertThat(LockOwner.atHand(kernels)).isEqualTo("by-kernel");
     }
 }
