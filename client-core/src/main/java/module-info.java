@@ -24,5 +24,7 @@ module dev.baton.client {
     exports dev.baton.client.internal to
             dev.baton.recipes,
             dev.baton.testing;
+    exports dev.baton.client.internal.mirror to
+            dev.baton.recipes;
     exports dev.baton.client.stream;
 }

@@ -2,8 +2,10 @@ package dev.baton.client.cache;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.NodeData;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.mirror.TreeMirrorDriver;
 import dev.baton.client.mirror.TreeCopy;
 import dev.baton.client.stream.Freshness;
 import dev.baton.client.stream.StreamItem;
@@ -32,7 +34,7 @@ public final class TreeCache implements AutoCloseable {
 
     private TreeCache(BatonClient client, String root, boolean withData) {
         this.root = root;
-        driver = new TreeMirrorDriver(client, root, withData);
+        driver = TreeMirrorDriver.ofSubtree(client, root, withData);
     }
 
     /** Returns a cache of a znode and all its descendants. Sends no request. */
@@ -82,7 +84,7 @@ public final class TreeCache implements AutoCloseable {
 
     /** Returns a znode. The result is empty if the znode does not exist, or if the cache is not complete yet. */
     public Optional<CachedNode> get(String path) {
-        TreeCopy.Node node = driver.node(path);
+        NodeData node = driver.node(path);
         return node == null ? Optional.empty() : Optional.of(new CachedNode(path, node.stat(), node.data()));
     }
 

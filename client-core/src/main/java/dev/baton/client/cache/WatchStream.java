@@ -2,6 +2,7 @@ package dev.baton.client.cache;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.internal.mirror.TreeMirrorDriver;
 import dev.baton.client.stream.Freshness;
 import dev.baton.client.stream.StreamItem;
 import dev.baton.client.stream.StreamItem.Change;
@@ -42,7 +43,7 @@ public final class WatchStream implements Flow.Publisher<StreamItem>, AutoClosea
         this.root = root;
         this.bufferItems = bufferItems;
         this.executor = executor;
-        driver = new TreeMirrorDriver(client, root, true);
+        driver = TreeMirrorDriver.ofSubtree(client, root, true);
     }
 
     /** Returns a stream of the changes of a znode and all its descendants. Sends no request. */

@@ -32,10 +32,37 @@ import org.jspecify.annotations.Nullable;
  * <p>After a disconnection, the stat shows what the client missed. A change of the data shows in mzxid and version, a
  * change of the children in pzxid and cversion. A new czxid means that the znode was deleted and created again. If
  * version or cversion grew by another number than that of the reported changes, the machine reports a Gap.
+ *
+ * <p>A copy of children has neither the root nor deeper znodes. The machine also reads a child after its deletion,
+ * because the same transaction can have created it again. Until the reply, {@link #isReading} is true for this child.
  */
 public final class TreeMirror {
+    /** The stat of each znode in a copy of names. */
+    private static final Stat NO_STAT = new Stat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+
+    /** The znodes that the machine copies, and what it keeps of them. */
+    public enum Scope {
+        /** The root and all its descendants, with their data. */
+        SUBTREE,
+        /** The same znodes, with their stats only. */
+        SUBTREE_STATS,
+        /** The children of the root, with their data. */
+        CHILDREN,
+        /** The names of the children. They need one request, and have stats of zeros. */
+        CHILD_NAMES;
+
+        /** Returns whether the copy has only the children of the root. */
+        public boolean isChildren() {
+            return this == CHILDREN || this == CHILD_NAMES;
+        }
+    }
+
     private final String root;
-    private final boolean withData;
+    private final Scope scope;
+
+    /** The request that reads one znode. */
+    private final What read;
+
     private final TreeCopy copy = new TreeCopy();
     private final PendingStreamItems reports = new PendingStreamItems();
     /** The paths that the machine reads now because of an event. */
@@ -53,15 +80,11 @@ public final class TreeMirror {
     private long answerZxid;
     private long completeZxid;
 
-    /**
-     * Creates an empty copy.
-     *
-     * @param root the znode to copy, with all its descendants
-     * @param withData whether the copy contains the data, not only the stats
-     */
-    public TreeMirror(String root, boolean withData) {
+    /** Creates an empty copy. */
+    public TreeMirror(String root, Scope scope) {
         this.root = root;
-        this.withData = withData;
+        this.scope = scope;
+        this.read = scope == Scope.SUBTREE || scope == Scope.CHILDREN ? What.DATA : What.STAT;
     }
 
     /** Returns the copy by path. Only the owner of the machine may use it. */
@@ -88,6 +111,16 @@ public final class TreeMirror {
         return syncedOnce;
     }
 
+    /** Returns whether the machine waits for the read that an event of this znode has caused. */
+    public boolean isReading(String path) {
+        return asking.contains(path);
+    }
+
+    /** Returns whether the copy is live and includes all events so far. */
+    public boolean isSettled() {
+        return level == Level.LIVE && asking.isEmpty();
+    }
+
     /** Handles one input. */
     public void step(TreeMirrorInput input, List<TreeMirrorOutput> out) {
         switch (input.kind()) {
@@ -104,7 +137,7 @@ public final class TreeMirror {
         newEpoch();
         change(Level.RESYNCING, out);
         if (sameSession) {
-            compare(root, out);
+            compareAll(out);
         } else {
             out.add(new TreeMirrorOutput.Watch(epoch));
         }
@@ -134,7 +167,7 @@ public final class TreeMirror {
             return;
         }
         if (watching.ok()) {
-            compare(root, out);
+            compareAll(out);
         } else {
             out.add(new TreeMirrorOutput.Retry());
         }
@@ -149,7 +182,12 @@ public final class TreeMirror {
         }
         see(event.zxid());
         switch (event.type()) {
-            case NODE_DELETED -> deleted(path, event.zxid());
+            case NODE_DELETED -> {
+                deleted(path, event.zxid());
+                if (scope.isChildren()) {
+                    ask(path, out);
+                }
+            }
             case NODE_CREATED -> {
                 copy.countChildren(path, 1);
                 touched(ChangeType.CREATED, path, event.zxid(), out);
@@ -178,9 +216,18 @@ public final class TreeMirror {
     }
 
     private void touched(ChangeType type, String path, long eventZxid, List<TreeMirrorOutput> out) {
-        reports.open(type, path, eventZxid);
+        if (scope != Scope.CHILD_NAMES) {
+            reports.open(type, path, eventZxid);
+            ask(path, out);
+        } else if (type == ChangeType.CREATED) {
+            copy.put(path, NO_STAT, null, 0);
+            reports.add(new Change(syncedOnce ? type : ChangeType.PRESENT, path, eventZxid, NO_STAT, null));
+        }
+    }
+
+    private void ask(String path, List<TreeMirrorOutput> out) {
         if (asking.add(path)) {
-            out.add(new TreeMirrorOutput.Ask(epoch, withData ? What.DATA : What.STAT, path, false));
+            out.add(new TreeMirrorOutput.Ask(epoch, read, path, false));
         }
     }
 
@@ -188,9 +235,15 @@ public final class TreeMirror {
     private void followed(String path, @Nullable Stat stat, byte @Nullable [] data) {
         asking.remove(path);
         deferred.remove(path);
+        if (scope == Scope.CHILD_NAMES) {
+            return; // the events before this reply have said all
+        }
         if (stat == null) {
             // The znode was deleted meanwhile. A separate event reports the deletion.
             reports.resolve(path, null, null);
+            if (scope == Scope.CHILDREN) {
+                forget(path); // if it is still in the copy, the client can no longer read it
+            }
             return;
         }
         TreeCopy.Node before = copy.get(path);
@@ -239,11 +292,28 @@ public final class TreeMirror {
 
     // ---- comparing ----
 
-    private void compare(String path, List<TreeMirrorOutput> out) {
+    private void compareAll(List<TreeMirrorOutput> out) {
         begun = true;
+        if (scope.isChildren()) {
+            list(root, out);
+        } else {
+            compare(root, out);
+        }
+    }
+
+    private void list(String path, List<TreeMirrorOutput> out) {
+        comparing++;
+        out.add(new TreeMirrorOutput.Ask(epoch, What.CHILDREN, path, true));
+    }
+
+    private void compare(String path, List<TreeMirrorOutput> out) {
+        if (scope == Scope.CHILD_NAMES) {
+            compared(path, NO_STAT, null, out);
+            return;
+        }
         comparing++;
         // Reads of data share requests, and reads of stats do not. So this is cheaper even if the data are known.
-        out.add(new TreeMirrorOutput.Ask(epoch, withData ? What.DATA : What.STAT, path, true));
+        out.add(new TreeMirrorOutput.Ask(epoch, read, path, true));
     }
 
     private void answer(TreeMirrorInput.Answer answer, List<TreeMirrorOutput> out) {
@@ -276,15 +346,17 @@ public final class TreeMirror {
         // If an event has caused a read of this znode, the reply to that read reports the change.
         if (same != null && same.stat().mzxid() == stat.mzxid()) {
             copy.put(path, stat, same.data(), same.childOps());
-        } else if (!leftToEvent(path)) {
+        } else if (scope == Scope.CHILD_NAMES || !leftToEvent(path)) {
             tellMoved(path, same, stat, data);
+        }
+        if (scope.isChildren()) {
+            return;
         }
         TreeCopy.Node now = copy.get(path);
         int known = now == null ? 0 : now.childOps();
         if (stat.cversion() != known
                 || stat.numChildren() != copy.childrenOf(path).size()) {
-            comparing++;
-            out.add(new TreeMirrorOutput.Ask(epoch, What.CHILDREN, path, true));
+            list(path, out);
         } else {
             for (String child : copy.childrenOf(path)) {
                 compare(child, out);
@@ -410,6 +482,9 @@ public final class TreeMirror {
     }
 
     private boolean isInside(String path) {
+        if (scope.isChildren()) {
+            return !path.equals(ZnodePath.ROOT) && ZnodePath.parent(path).equals(root);
+        }
         return path.equals(root)
                 || root.equals(ZnodePath.ROOT)
                 || (path.startsWith(root) && path.charAt(root.length()) == '/');

@@ -25,7 +25,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Checks the mirror with a model of a server, and random choices from a seed. Changes happen at any time. Replies and
@@ -40,18 +40,18 @@ class TreeMirrorSimTest {
     private static final String ROOT = "/r";
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void copyEqualsTreeAndNoChangeIsMissedWithoutAGap(boolean withData) {
+    @EnumSource
+    void copyEqualsTreeAndNoChangeIsMissedWithoutAGap(TreeMirror.Scope scope) {
         long base = Long.getLong("baton.seed", 1);
         int gaps = 0;
         int resyncs = 0;
         int changes = 0;
         for (int i = 0; i < SEEDS; i++) {
-            World world = new World(base + i, withData);
+            World world = new World(base + i, scope);
             try {
                 world.run();
             } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("seed " + (base + i) + " withData=" + withData + ": " + e.getMessage(), e);
+                throw new AssertionError("seed " + (base + i) + " scope=" + scope + ": " + e.getMessage(), e);
             }
             gaps += world.count(StreamItem.Kind.GAP);
             resyncs += world.count(StreamItem.Kind.RESYNCED);
@@ -83,7 +83,7 @@ class TreeMirrorSimTest {
 
     private static final class World {
         final Random random;
-        final boolean withData;
+        final TreeMirror.Scope scope;
         final TreeMirror mirror;
         final TreeMap<String, ServerNode> tree = new TreeMap<>();
         final List<Done> history = new ArrayList<>();
@@ -97,10 +97,10 @@ class TreeMirrorSimTest {
         boolean retry;
         long zxid = 1;
 
-        World(long seed, boolean withData) {
+        World(long seed, TreeMirror.Scope scope) {
             random = new Random(seed * 0x9E3779B97F4A7C15L);
-            this.withData = withData;
-            mirror = new TreeMirror(ROOT, withData);
+            this.scope = scope;
+            mirror = new TreeMirror(ROOT, scope);
             tree.put("/", new ServerNode(zxid));
         }
 
@@ -123,7 +123,12 @@ class TreeMirrorSimTest {
             }
             settle();
             checkEqual();
-            checkNothingMissed();
+            if (scope.isChildren()) {
+                checkChangesLeadToTheCopy();
+            }
+            if (scope != TreeMirror.Scope.CHILD_NAMES) { // names have no zxids
+                checkNothingMissed();
+            }
         }
 
         void disturb() {
@@ -294,15 +299,37 @@ class TreeMirrorSimTest {
             });
         }
 
+        boolean isCopied(String path) {
+            return scope.isChildren()
+                    ? !path.equals("/") && ZnodePath.parent(path).equals(ROOT)
+                    : path.equals(ROOT) || path.startsWith(ROOT + "/");
+        }
+
+        /** The last change that the mirror has reported for a path is no deletion if the copy has it. */
+        void checkChangesLeadToTheCopy() {
+            Set<String> paths = new HashSet<>();
+            for (StreamItem item : items) {
+                if (item instanceof Change change && change.type() == ChangeType.DELETED) {
+                    paths.remove(change.path());
+                } else if (item instanceof Change change) {
+                    paths.add(change.path());
+                }
+            }
+            assertThat(paths).as("%s", items).containsAll(mirror.nodes().keySet());
+        }
+
         void checkEqual() {
             Set<String> expected = new HashSet<>(tree.keySet());
-            expected.removeIf(path -> !path.equals(ROOT) && !path.startsWith(ROOT + "/"));
+            expected.removeIf(path -> !isCopied(path));
             assertThat(mirror.nodes().keySet()).containsExactlyInAnyOrderElementsOf(expected);
+            if (scope == TreeMirror.Scope.CHILD_NAMES) {
+                return;
+            }
             mirror.nodes().forEach((path, node) -> {
                 ServerNode real = tree.get(path);
                 assertThat(node.stat().czxid()).as(path).isEqualTo(real.czxid);
                 assertThat(node.stat().mzxid()).as(path).isEqualTo(real.mzxid);
-                if (withData) {
+                if (scope == TreeMirror.Scope.SUBTREE || scope == TreeMirror.Scope.CHILDREN) {
                     assertThat(node.data()).as(path).isEqualTo(real.data);
                 }
             });
@@ -329,7 +356,7 @@ class TreeMirrorSimTest {
                 }
             }
             for (Done done : history) {
-                if (done.zxid() > from && !reported.contains(done)) {
+                if (done.zxid() > from && isCopied(done.path()) && !reported.contains(done)) {
                     assertThat(gaps)
                             .as(done + " is neither reported nor in a gap; items " + items)
                             .anyMatch(gap -> gap.fromZxid() < done.zxid()

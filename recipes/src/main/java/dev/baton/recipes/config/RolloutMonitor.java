@@ -2,7 +2,7 @@ package dev.baton.recipes.config;
 
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
-import dev.baton.recipes.internal.node.ChildrenCache;
+import dev.baton.recipes.internal.node.ChildrenSnapshots;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.node.SerialExecutor;
@@ -28,12 +28,12 @@ final class RolloutMonitor implements AutoCloseable {
     private final long number;
     private final Consumer<Report> listener;
     private final SerialExecutor serial = new SerialExecutor();
-    private final ChildrenCache children;
+    private final ChildrenSnapshots children;
     private final ListenerRegistration watch;
 
     // The executor guards these.
     private @Nullable ConfigState state;
-    private ChildrenCache.@Nullable Snapshot acknowledgements;
+    private ChildrenSnapshots.@Nullable Snapshot acknowledgements;
     private boolean closed;
 
     /**
@@ -55,9 +55,10 @@ final class RolloutMonitor implements AutoCloseable {
         this.updater = updater;
         this.number = number;
         this.listener = listener;
-        this.children = ChildrenCache.start(
+        this.children = ChildrenSnapshots.start(
                 updater.client(),
                 updater.acknowledgements(),
+                true,
                 snapshot -> serial.execute(() -> {
                     acknowledgements = snapshot;
                     report();
@@ -77,14 +78,14 @@ final class RolloutMonitor implements AutoCloseable {
 
     private void report() {
         ConfigState now = state;
-        ChildrenCache.Snapshot latest = acknowledgements;
+        ChildrenSnapshots.Snapshot latest = acknowledgements;
         if (closed || now == null || latest == null || !latest.current()) {
             return;
         }
         boolean staged = now.stages(number);
         boolean visible = staged || now.current().number() == number;
         List<Acknowledgement> all = new ArrayList<>();
-        for (ChildrenCache.Entry entry : latest.entries().values()) {
+        for (ChildrenSnapshots.Entry entry : latest.entries().values()) {
             try {
                 Acknowledgement one = ConfigStateJson.readAcknowledgement(entry.name(), entry.data());
                 boolean stagedFor = now.isStagedFor(updater.path(), one.instance());

@@ -7,7 +7,7 @@ import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.ChildrenCache;
+import dev.baton.recipes.internal.node.ChildrenSnapshots;
 import dev.baton.recipes.internal.node.LastKnownFile;
 import dev.baton.recipes.internal.node.OrderedNotifier;
 import dev.baton.recipes.internal.node.RecipeTimer;
@@ -57,14 +57,13 @@ public final class ServiceView implements AutoCloseable {
     private final SerialExecutor serial = new SerialExecutor(RecipeTimer::background);
 
     private final OrderedNotifier<ServiceSnapshot> listeners = new OrderedNotifier<>();
-    private final ChildrenCache children;
+    private final ChildrenSnapshots children;
 
     // The executor guards these.
     private final Map<String, Parsed> parsed = new HashMap<>();
     private final Set<Long> warnedOf = new HashSet<>();
     private @Nullable ScheduledFuture<?> timer;
     private boolean current;
-    private boolean loaded;
 
     private volatile ServiceSnapshot latest = ServiceSnapshot.NONE;
     private volatile boolean closed;
@@ -82,7 +81,7 @@ public final class ServiceView implements AutoCloseable {
         if (file != null) {
             loadFile(); // here, since the caller needs the instances at once
         }
-        this.children = ChildrenCache.start(client, path, snapshot -> serial.execute(() -> onSnapshot(snapshot)));
+        this.children = ChildrenSnapshots.start(client, path, true, snapshot -> serial.execute(() -> onSnapshot(snapshot)));
     }
 
     /** Returns the instances that are known now. */
@@ -201,13 +200,10 @@ public final class ServiceView implements AutoCloseable {
         publish();
     }
 
-    private void onSnapshot(ChildrenCache.Snapshot snapshot) {
+    private void onSnapshot(ChildrenSnapshots.Snapshot snapshot) {
         current = snapshot.current();
-        if (snapshot.loaded()) {
-            Set<String> departed = idsOf(snapshot.departed());
-            loaded = true;
-            guard.update(instancesOf(snapshot), departed, System.nanoTime());
-        }
+        Set<String> departed = idsOf(snapshot.departed());
+        guard.update(instancesOf(snapshot), departed, System.nanoTime());
         publish();
         LastKnownFile target = file;
         if (target != null && current) {
@@ -226,7 +222,7 @@ public final class ServiceView implements AutoCloseable {
         return ids;
     }
 
-    private List<ServiceInstance> instancesOf(ChildrenCache.Snapshot snapshot) {
+    private List<ServiceInstance> instancesOf(ChildrenSnapshots.Snapshot snapshot) {
         parsed.keySet().retainAll(snapshot.entries().keySet());
         List<ServiceInstance> instances = new ArrayList<>();
         snapshot.entries().values().forEach(entry -> {
@@ -240,7 +236,7 @@ public final class ServiceView implements AutoCloseable {
         return instances;
     }
 
-    private Parsed parse(ChildrenCache.Entry entry) {
+    private Parsed parse(ChildrenSnapshots.Entry entry) {
         long mzxid = entry.stat().mzxid();
         try {
             return new Parsed(mzxid, InstanceJson.read(entry.data()));
@@ -256,7 +252,7 @@ public final class ServiceView implements AutoCloseable {
     }
 
     private void publish() {
-        ServiceSnapshot next = new ServiceSnapshot(guard.all(), guard.suspectIds(), current && loaded);
+        ServiceSnapshot next = new ServiceSnapshot(guard.all(), guard.suspectIds(), current);
         ServiceSnapshot former = latest;
         latest = next;
         startTimer();

@@ -5,7 +5,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.ChildrenCache;
+import dev.baton.recipes.internal.node.ChildrenSnapshots;
 import dev.baton.recipes.internal.node.OrderedNotifier;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
@@ -28,7 +28,7 @@ public final class GroupView implements AutoCloseable {
     private final Callbacks callbacks;
     private final SerialExecutor serial = new SerialExecutor();
     private final OrderedNotifier<GroupSnapshot> listeners = new OrderedNotifier<>();
-    private final ChildrenCache children;
+    private final ChildrenSnapshots children;
     private final boolean immediate;
 
     // The executor guards these.
@@ -44,10 +44,7 @@ public final class GroupView implements AutoCloseable {
         this.callbacks = Callbacks.of(client);
         this.immediate = options.quietPeriod().isZero();
         this.debouncer = new Debouncer(RecipeTimer.boundedNanos(options.quietPeriod()));
-        Consumer<ChildrenCache.Snapshot> listener = snapshot -> serial.execute(() -> onSnapshot(snapshot));
-        this.children = options.readsData()
-                ? ChildrenCache.start(client, path, listener)
-                : ChildrenCache.startWithoutData(client, path, listener);
+        this.children = ChildrenSnapshots.start(client, path, options.readsData(), snapshot -> serial.execute(() -> onSnapshot(snapshot)));
     }
 
     /** Returns the members that are known now. */
@@ -83,7 +80,7 @@ public final class GroupView implements AutoCloseable {
         serial.execute(() -> RecipeUtils.cancel(timer));
     }
 
-    private void onSnapshot(ChildrenCache.Snapshot snapshot) {
+    private void onSnapshot(ChildrenSnapshots.Snapshot snapshot) {
         GroupSnapshot next = snapshotOf(snapshot);
         if (next.equals(latest)) {
             return;
@@ -108,7 +105,7 @@ public final class GroupView implements AutoCloseable {
         }
     }
 
-    private static GroupSnapshot snapshotOf(ChildrenCache.Snapshot snapshot) {
+    private static GroupSnapshot snapshotOf(ChildrenSnapshots.Snapshot snapshot) {
         return new GroupSnapshot(
                 snapshot.entries().values().stream()
                         .map(entry -> new GroupMember(

@@ -19,7 +19,7 @@ public final class GroupViewOptions {
     }
 
     /**
-     * Reads only the ids of members: one request at the start, and none after changes. {@link GroupMember#data()} is
+     * Reads only the ids of members: one request at the start, and one when a member leaves. {@link GroupMember#data()} is
      * then empty, and {@link GroupMember#fencingToken()} is 0.
      */
     public GroupViewOptions withoutData() {

@@ -23,6 +23,7 @@ public final class InstrumentingClassLoader extends ClassLoader {
             "dev.baton.client",
             "dev.baton.client.cache",
             "dev.baton.client.internal",
+            "dev.baton.client.internal.mirror",
             "dev.baton.client.mirror",
             "dev.baton.client.stream");
 

@@ -1,9 +1,11 @@
-package dev.baton.client.cache;
+package dev.baton.client.internal.mirror;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.NodeData;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.error.ResponseTooLargeException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.event.ListenerRegistration;
@@ -41,20 +43,25 @@ import org.slf4j.Logger;
  * Runs a {@link TreeMirror} with a client. Each step holds a lock. Nearly all steps run on the event loop of the client,
  * so the inputs have the order of the server. Listeners run on the callback thread, without the lock.
  */
-final class TreeMirrorDriver implements AutoCloseable {
+public final class TreeMirrorDriver implements AutoCloseable {
     private static final Logger LOG = SafeLogger.of(TreeMirrorDriver.class);
     private static final int READS_AT_A_TIME = 512;
-    private static final Duration RETRY = Duration.ofMillis(500);
+    private static final ExponentialBackoff BACKOFF =
+            new ExponentialBackoff(Duration.ofMillis(20), Duration.ofMillis(1_280));
 
     private final BatonClient client;
     private final String root;
+    private final TreeMirror.Scope scope;
     private final TreeMirror mirror;
+    private final @Nullable Observer observer;
     private final List<Subscription> subscriptions = new ArrayList<>();
     private final ReentrantLock lock = new ReentrantLock();
     private final Deque<TreeMirrorOutput.Ask> pendingReads = new ArrayDeque<>();
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final AtomicBoolean started = new AtomicBoolean();
     private int reading;
+    private int failures;
+    private boolean watchedBefore;
     private boolean watching;
     private boolean watchRequested;
     private long watchEpoch;
@@ -64,7 +71,7 @@ final class TreeMirrorDriver implements AutoCloseable {
     private @Nullable ListenerRegistration watch;
 
     /** Receives the items. All methods run on the callback thread, one at a time. */
-    interface Listener {
+    public interface Listener {
         /** Receives the present state, once: a change for each znode, and then the end of the comparison. */
         void begin(List<StreamItem> state);
 
@@ -73,6 +80,20 @@ final class TreeMirrorDriver implements AutoCloseable {
 
         /** The cache was closed. */
         void ended();
+    }
+
+    /**
+     * Follows the copy for a recipe, without the callback thread. The methods must be fast and run no code of the user.
+     */
+    public interface Observer {
+        /** Receives a change of the copy, under the lock. */
+        void changed(StreamItem.Change change);
+
+        /** Runs after each step and after the end, under the lock. It can read the copy, but must call no other code. */
+        void stepped();
+
+        /** Runs after {@link #stepped}, without the lock. */
+        void deliver();
     }
 
     /** A listener. The lock guards its fields, except for {@code closed}. */
@@ -119,14 +140,28 @@ final class TreeMirrorDriver implements AutoCloseable {
         }
     }
 
-    TreeMirrorDriver(BatonClient client, String root, boolean withData) {
+    private TreeMirrorDriver(BatonClient client, String root, TreeMirror.Scope scope, @Nullable Observer observer) {
         this.client = ClientHooks.onEventLoop(client);
         this.root = root;
-        this.mirror = new TreeMirror(root, withData);
+        this.scope = scope;
+        this.mirror = new TreeMirror(root, scope);
+        this.observer = observer;
+    }
+
+    /** Returns a copy of a znode and all its descendants. */
+    public static TreeMirrorDriver ofSubtree(BatonClient client, String root, boolean withData) {
+        return new TreeMirrorDriver(
+                client, root, withData ? TreeMirror.Scope.SUBTREE : TreeMirror.Scope.SUBTREE_STATS, null);
+    }
+
+    /** Returns a copy of the children of a znode. Without data, it has only their names. */
+    public static TreeMirrorDriver ofChildren(BatonClient client, String root, boolean withData, Observer observer) {
+        return new TreeMirrorDriver(
+                client, root, withData ? TreeMirror.Scope.CHILDREN : TreeMirror.Scope.CHILD_NAMES, observer);
     }
 
     /** Starts the mirror, unless it was started or closed before. */
-    void start() {
+    public void start() {
         if (started.get() || started.getAndSet(true)) {
             return;
         }
@@ -134,18 +169,20 @@ final class TreeMirrorDriver implements AutoCloseable {
         states = listening;
         if (freshness.level() == Freshness.Level.ENDED) {
             listening.close();
-        } else if (client.state().isConnected()) {
+        } else if (client.state().isFinal()) {
+            close();
+        } else if (isUp(client.state())) {
             step(new TreeMirrorInput.Up(false));
         }
     }
 
-    CompletableFuture<Void> ready() {
+    public CompletableFuture<Void> ready() {
         start();
         return CallbackFuture.of(ready.copy(), task -> ClientHooks.runCallback(client, task), unused -> {});
     }
 
     /** Returns whether the copy was complete in time. The result is false if the driver is closed before. */
-    boolean awaitReady(Duration timeout) throws InterruptedException {
+    public boolean awaitReady(Duration timeout) throws InterruptedException {
         if (ClientHooks.isCallbackThread(client)) {
             throw new IllegalStateException("blocking call on the client's callback thread; use ready()");
         }
@@ -164,7 +201,7 @@ final class TreeMirrorDriver implements AutoCloseable {
     }
 
     /** Adds a listener. Its first call comes when the copy is complete. */
-    ListenerRegistration addListener(Listener listener) {
+    public ListenerRegistration addListener(Listener listener) {
         Subscription added = new Subscription(listener);
         underLock(() -> {
             if (closed) {
@@ -181,12 +218,12 @@ final class TreeMirrorDriver implements AutoCloseable {
         return added;
     }
 
-    Freshness freshness() {
+    public Freshness freshness() {
         return freshness;
     }
 
     /** Reads from the copy. Returns null before the copy is complete for the first time. */
-    <T> @Nullable T look(Function<TreeMirror, T> question) {
+    public <T> @Nullable T look(Function<TreeMirror, T> question) {
         start();
         lock.lock();
         try {
@@ -206,8 +243,20 @@ final class TreeMirrorDriver implements AutoCloseable {
         }
     }
 
-    TreeCopy.@Nullable Node node(String path) {
-        return look(copy -> copy.nodes().get(path));
+    /** Returns a znode; null if it does not exist, or before the copy is complete for the first time. */
+    public @Nullable NodeData node(String path) {
+        TreeCopy.Node node = look(copy -> copy.nodes().get(path));
+        return node == null ? null : new NodeData(node.data(), node.stat());
+    }
+
+    /** Does the same as {@link TreeMirror#isReading}. Only {@link Observer#stepped} may call it. */
+    public boolean isReading(String path) {
+        return mirror.isReading(path);
+    }
+
+    /** Does the same as {@link TreeMirror#isSettled}. Only {@link Observer#stepped} may call it. */
+    public boolean isSettled() {
+        return mirror.isSettled();
     }
 
     @Override
@@ -222,8 +271,9 @@ final class TreeMirrorDriver implements AutoCloseable {
             freshness = new Freshness(Freshness.Level.ENDED, Instant.now(), mirror.zxid());
             subscriptions.forEach(each -> each.tell(each.listener::ended));
             subscriptions.clear();
+            stepped();
         } finally {
-            lock.unlock();
+            unlockAndDeliver();
         }
         ListenerRegistration listening = states;
         if (listening != null) {
@@ -238,7 +288,7 @@ final class TreeMirrorDriver implements AutoCloseable {
 
     private void stateChanged(ConnectionStateChange change) {
         ConnectionState now = change.state();
-        if (now.isConnected()) {
+        if (isUp(now)) {
             step(new TreeMirrorInput.Up(!change.opensNewSession() && watching));
         } else if (now != ConnectionState.CONNECTING) {
             if (now == ConnectionState.LOST) {
@@ -250,6 +300,11 @@ final class TreeMirrorDriver implements AutoCloseable {
                 close();
             }
         }
+    }
+
+    /** Returns whether the copy can be live. Recipes do not trust a server that is cut off from its ensemble. */
+    private boolean isUp(ConnectionState state) {
+        return scope.isChildren() ? state == ConnectionState.CONNECTED : state.isConnected();
     }
 
     private void onEvent(WatchedEvent event) {
@@ -268,17 +323,35 @@ final class TreeMirrorDriver implements AutoCloseable {
                 switch (output.kind()) {
                     case WATCH -> requestWatch(((TreeMirrorOutput.Watch) output).epoch());
                     case ASK -> pendingReads.addLast((TreeMirrorOutput.Ask) output);
-                    case EMIT -> {
-                        StreamItem item = ((TreeMirrorOutput.Emit) output).item();
-                        subscriptions.forEach(each -> each.item(item));
-                    }
+                    case EMIT -> emit(((TreeMirrorOutput.Emit) output).item());
                     case LEVEL -> levelChanged(((TreeMirrorOutput.Level) output).level());
-                    case RETRY -> ClientHooks.runOnEventLoop(client, this::again, ExponentialBackoff.randomised(RETRY));
+                    case RETRY -> ClientHooks.runOnEventLoop(client, this::again, Duration.ofNanos(BACKOFF.pauseNanos(++failures)));
                 }
             }
+            stepped();
             startReads();
         } finally {
-            lock.unlock();
+            unlockAndDeliver();
+        }
+    }
+
+    private void emit(StreamItem item) {
+        subscriptions.forEach(each -> each.item(item));
+        if (observer != null && item instanceof StreamItem.Change change) {
+            observer.changed(change);
+        }
+    }
+
+    private void stepped() {
+        if (observer != null) {
+            observer.stepped();
+        }
+    }
+
+    private void unlockAndDeliver() {
+        lock.unlock();
+        if (observer != null && !lock.isHeldByCurrentThread()) {
+            observer.deliver();
         }
     }
 
@@ -288,12 +361,13 @@ final class TreeMirrorDriver implements AutoCloseable {
         }
         freshness = new Freshness(level, Instant.now(), mirror.zxid());
         if (level == Freshness.Level.LIVE) {
+            failures = 0;
             ready.complete(null);
         }
     }
 
     private void again() {
-        if (client.state().isConnected()) {
+        if (isUp(client.state())) {
             step(new TreeMirrorInput.Up(watching));
         }
     }
@@ -301,6 +375,9 @@ final class TreeMirrorDriver implements AutoCloseable {
     /**
      * Requests the watch, unless a request for it is in flight. After a broken connection, the client repeats that
      * request itself.
+     *
+     * <p>A local session can begin on a member that lags. So the watch of each later session follows a sync. Otherwise
+     * old events and replies would take the copy back in time.
      */
     private void requestWatch(long epoch) {
         watchEpoch = epoch;
@@ -313,8 +390,13 @@ final class TreeMirrorDriver implements AutoCloseable {
             return;
         }
         watchRequested = true;
-        client.addWatchAsync(root, AddWatchMode.PERSISTENT_RECURSIVE, this::onEvent)
-                .whenComplete(this::watchAnswered);
+        CompletableFuture<ListenerRegistration> added =
+                watchedBefore ? client.syncAsync(root).thenCompose(done -> addWatch()) : addWatch();
+        added.whenComplete(this::watchAnswered);
+    }
+
+    private CompletableFuture<ListenerRegistration> addWatch() {
+        return client.addWatchAsync(root, AddWatchMode.PERSISTENT_RECURSIVE, this::onEvent);
     }
 
     private void watchAnswered(@Nullable ListenerRegistration registration, @Nullable Throwable error) {
@@ -322,6 +404,7 @@ final class TreeMirrorDriver implements AutoCloseable {
         try {
             watchRequested = false;
             watching = error == null;
+            watchedBefore |= watching;
             watch = registration;
             if (closed && registration != null) {
                 registration.close();
@@ -374,8 +457,8 @@ final class TreeMirrorDriver implements AutoCloseable {
             byte @Nullable [] data,
             List<String> names,
             @Nullable Throwable error) {
-        boolean failed = error != null && !(error instanceof NoNodeException) && !(error instanceof NoAuthException);
-        if (failed && error instanceof BatonException known && freshness.level() != Freshness.Level.STALE) {
+        boolean failed = error != null && !countsAsMissing(ask, error);
+        if (failed && error instanceof BatonException known && isUp(client.state())) {
             LOG.warn("a cache cannot read and tries again: {}", known.getMessage());
         }
         lock.lock();
@@ -383,7 +466,20 @@ final class TreeMirrorDriver implements AutoCloseable {
             reading--;
             step(new TreeMirrorInput.Answer(ask, stat, data, names, client.lastZxid(), failed));
         } finally {
-            lock.unlock();
+            unlockAndDeliver();
         }
+    }
+
+    /** Returns whether the copy continues without the znode. A copy of children cannot do without their list. */
+    private boolean countsAsMissing(TreeMirrorOutput.Ask ask, Throwable error) {
+        if (!scope.isChildren()) {
+            return error instanceof NoNodeException || error instanceof NoAuthException;
+        }
+        boolean unreadable = error instanceof NoAuthException || error instanceof ResponseTooLargeException;
+        if (unreadable && ask.what() != TreeMirrorOutput.What.CHILDREN) {
+            LOG.warn("the client cannot read a child path={}", ask.path(), error);
+            return true;
+        }
+        return error instanceof NoNodeException;
     }
 }
