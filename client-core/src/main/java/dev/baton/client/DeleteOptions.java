@@ -1,5 +1,7 @@
 package dev.baton.client;
 
+import java.util.function.Consumer;
+
 /**
  * Options of {@link BatonClient#delete(String, DeleteOptions)}. Immutable: each {@code with} method returns a changed
  * copy.
@@ -8,22 +10,34 @@ package dev.baton.client;
  */
 public final class DeleteOptions {
     /** Deletes a znode of any version that has no children. */
-    public static final DeleteOptions DEFAULT = new DeleteOptions(BatonClient.ANY_VERSION, false);
+    public static final DeleteOptions DEFAULT = new DeleteOptions(new Values());
 
-    private final int version;
-    private final boolean children;
+    private final Values values;
 
-    private DeleteOptions(int version, boolean children) {
-        if (children && version != BatonClient.ANY_VERSION) {
+    /** The values; they change only before the options exist. */
+    private static final class Values {
+        private int version = BatonClient.ANY_VERSION;
+        private boolean children;
+    }
+
+    private DeleteOptions(Values values) {
+        if (values.children && values.version != BatonClient.ANY_VERSION) {
             throw new IllegalArgumentException("withChildren cannot be combined with withVersion");
         }
-        this.version = version;
-        this.children = children;
+        this.values = values;
+    }
+
+    private DeleteOptions with(Consumer<Values> change) {
+        Values copy = new Values();
+        copy.version = values.version;
+        copy.children = values.children;
+        change.accept(copy);
+        return new DeleteOptions(copy);
     }
 
     /** Deletes the znode only if its data has this version. */
     public DeleteOptions withVersion(int newVersion) {
-        return new DeleteOptions(newVersion, children);
+        return with(v -> v.version = newVersion);
     }
 
     /**
@@ -31,20 +45,20 @@ public final class DeleteOptions {
      * not exist. Fails with {@code NotEmptyException} after eight attempts if other clients keep creating children.
      */
     public DeleteOptions withChildren() {
-        return new DeleteOptions(version, true);
+        return with(v -> v.children = true);
     }
 
     /** Returns the version that the data must have, or {@link BatonClient#ANY_VERSION}. */
     public int version() {
-        return version;
+        return values.version;
     }
 
     boolean hasChildren() {
-        return children;
+        return values.children;
     }
 
     @Override
     public String toString() {
-        return "DeleteOptions[version=" + version + ", children=" + children + "]";
+        return "DeleteOptions[version=" + values.version + ", children=" + values.children + "]";
     }
 }

@@ -6,6 +6,7 @@ import dev.baton.client.tls.TlsEngines;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -23,33 +24,39 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TlsOptions {
     /** Trusts the certificates that the JDK trusts, and sends no certificate of the client. */
-    public static final TlsOptions DEFAULT = new TlsOptions(null, null, null, true, List.of(), List.of());
+    public static final TlsOptions DEFAULT = new TlsOptions(new Values());
 
-    private final @Nullable Supplier<SSLContext> contexts;
-    private final @Nullable KeyFiles key;
-    private final @Nullable KeyFiles trust;
-    private final boolean hostNameVerified;
-    private final List<String> protocols;
-    private final List<String> ciphers;
+    private final Values values;
 
-    private TlsOptions(
-            @Nullable Supplier<SSLContext> contexts,
-            @Nullable KeyFiles key,
-            @Nullable KeyFiles trust,
-            boolean hostNameVerified,
-            List<String> protocols,
-            List<String> ciphers) {
-        this.contexts = contexts;
-        this.key = key;
-        this.trust = trust;
-        this.hostNameVerified = hostNameVerified;
-        this.protocols = List.copyOf(protocols);
-        this.ciphers = List.copyOf(ciphers);
+    /** The values; they change only before the options exist. */
+    private static final class Values {
+        private @Nullable Supplier<SSLContext> contexts;
+        private @Nullable KeyFiles key;
+        private @Nullable KeyFiles trust;
+        private boolean hostNameVerified = true;
+        private List<String> protocols = List.of();
+        private List<String> ciphers = List.of();
+    }
+
+    private TlsOptions(Values values) {
+        this.values = values;
+    }
+
+    private TlsOptions with(Consumer<Values> change) {
+        Values copy = new Values();
+        copy.contexts = values.contexts;
+        copy.key = values.key;
+        copy.trust = values.trust;
+        copy.hostNameVerified = values.hostNameVerified;
+        copy.protocols = values.protocols;
+        copy.ciphers = values.ciphers;
+        change.accept(copy);
+        return new TlsOptions(copy);
     }
 
     /** Uses the contexts of a supplier. The client calls it for each connection, on a thread that may block. */
     public static TlsOptions of(Supplier<SSLContext> contexts) {
-        return new TlsOptions(Objects.requireNonNull(contexts, "contexts"), null, null, true, List.of(), List.of());
+        return DEFAULT.with(v -> v.contexts = Objects.requireNonNull(contexts, "contexts"));
     }
 
     /**
@@ -60,7 +67,7 @@ public final class TlsOptions {
      * @param password the password of the store; null for PEM
      */
     public TlsOptions withTrust(Path file, char @Nullable [] password) {
-        return withFiles(key, new KeyFiles(file, null, password, KeyFiles.typeOf(file)));
+        return withFiles(values.key, new KeyFiles(file, null, password, KeyFiles.typeOf(file)));
     }
 
     /** Sets the certificates to trust, from a PEM file or from a store without a password. */
@@ -74,7 +81,7 @@ public final class TlsOptions {
         if (type.equals(KeyFiles.PEM)) {
             throw new IllegalArgumentException(file + " is a PEM file; use withKey(chain, key, password)");
         }
-        return withFiles(new KeyFiles(file, null, password, type), trust);
+        return withFiles(new KeyFiles(file, null, password, type), values.trust);
     }
 
     /**
@@ -85,40 +92,43 @@ public final class TlsOptions {
      * @param password the password of the key; null if the key is not encrypted
      */
     public TlsOptions withKey(Path chain, Path privateKey, char @Nullable [] password) {
-        return withFiles(new KeyFiles(chain, privateKey, password, KeyFiles.PEM), trust);
+        return withFiles(new KeyFiles(chain, privateKey, password, KeyFiles.PEM), values.trust);
     }
 
     /** Sets whether the server's certificate must contain the host name. Default is true; use false in tests only. */
     public TlsOptions withHostNameVerified(boolean verified) {
-        return new TlsOptions(contexts, key, trust, verified, protocols, ciphers);
+        return with(v -> v.hostNameVerified = verified);
     }
 
     /** Sets the allowed protocol versions, for example {@code TLSv1.3}. Default are those of the JDK. */
     public TlsOptions withProtocols(List<String> names) {
-        return new TlsOptions(contexts, key, trust, hostNameVerified, names, ciphers);
+        return with(v -> v.protocols = List.copyOf(names));
     }
 
     /** Sets the allowed cipher suites. Default are those of the JDK. */
     public TlsOptions withCiphers(List<String> names) {
-        return new TlsOptions(contexts, key, trust, hostNameVerified, protocols, names);
+        return with(v -> v.ciphers = List.copyOf(names));
     }
 
     TlsEngines engines() {
-        Supplier<SSLContext> source = contexts == null ? new FileContexts(key, trust) : contexts;
-        return new TlsEngines(source, hostNameVerified, protocols, ciphers);
+        Supplier<SSLContext> source = values.contexts == null ? new FileContexts(values.key, values.trust) : values.contexts;
+        return new TlsEngines(source, values.hostNameVerified, values.protocols, values.ciphers);
     }
 
     private TlsOptions withFiles(@Nullable KeyFiles newKey, @Nullable KeyFiles newTrust) {
-        if (contexts != null) {
+        if (values.contexts != null) {
             throw new IllegalArgumentException("key material comes from the supplied SSLContext; give it there");
         }
-        return new TlsOptions(null, newKey, newTrust, hostNameVerified, protocols, ciphers);
+        return with(v -> {
+v.key = newKey;
+v.trust = newTrust;
+});
     }
 
     /** Leaves passwords out. */
     @Override
     public String toString() {
-        return "TlsOptions[" + (contexts == null ? "key=" + key + ", trust=" + trust : "own SSLContext")
-                + ", hostNameVerified=" + hostNameVerified + "]";
+        return "TlsOptions[" + (values.contexts == null ? "key=" + values.key + ", trust=" + values.trust : "own SSLContext")
+                + ", hostNameVerified=" + values.hostNameVerified + "]";
     }
 }

@@ -224,6 +224,14 @@ class ApiConventionsTest {
             Arrays.stream(type.getDeclaredFields())
                     .filter(field -> !Modifier.isFinal(field.getModifiers()))
                     .forEach(field -> wrong.add(field + " must be final"));
+            List<String> fields = Arrays.stream(type.getDeclaredFields())
+                    .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                    .map(field -> field.getType().getSimpleName())
+                    .toList();
+            if (Arrays.stream(type.getMethods()).anyMatch(method -> method.getName().startsWith("with"))
+                    && !fields.equals(List.of("Values"))) {
+                wrong.add(type + " must keep its values in one private Values");
+            }
             for (Method method : type.getMethods()) {
                 boolean isStatic = Modifier.isStatic(method.getModifiers());
                 if (isStatic

@@ -1,6 +1,7 @@
 package dev.baton.recipes.discovery;
 
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /**
  * Decides when a {@link LoadBalancer} ejects an instance that fails, which means that it sends no calls there for a
@@ -8,34 +9,44 @@ import java.time.Duration;
  */
 public final class OutlierOptions {
     /** Ejects an instance after 5 failures in a row, for 10 s to 5 min, and at most half of the instances. */
-    public static final OutlierOptions DEFAULT =
-            new OutlierOptions(5, Duration.ofSeconds(10), Duration.ofMinutes(5), 0.5);
+    public static final OutlierOptions DEFAULT = new OutlierOptions(new Values());
 
     /** Ejects no instance. */
-    public static final OutlierOptions OFF = new OutlierOptions(0, Duration.ZERO, Duration.ZERO, 0);
+    public static final OutlierOptions OFF = DEFAULT.withConsecutiveFailures(0).withEjectionTime(Duration.ZERO, Duration.ZERO).withMaxEjectedFraction(0);
 
-    private final int consecutiveFailures;
-    private final Duration baseEjectionTime;
-    private final Duration ejectionTimeMax;
-    private final double maxEjectedFraction;
+    private final Values values;
 
-    private OutlierOptions(
-            int consecutiveFailures, Duration baseEjectionTime, Duration ejectionTimeMax, double maxEjectedFraction) {
-        if (consecutiveFailures < 0) {
+    /** The values; they change only before the options exist. */
+    private static final class Values {
+        private int consecutiveFailures = 5;
+        private Duration baseEjectionTime = Duration.ofSeconds(10);
+        private Duration ejectionTimeMax = Duration.ofMinutes(5);
+        private double maxEjectedFraction = 0.5;
+    }
+
+    private OutlierOptions(Values values) {
+        if (values.consecutiveFailures < 0) {
             throw new IllegalArgumentException(
-                    "consecutiveFailures is " + consecutiveFailures + "; it must not be negative");
+                    "consecutiveFailures is " + values.consecutiveFailures + "; it must not be negative");
         }
-        if (baseEjectionTime.isNegative() || ejectionTimeMax.compareTo(baseEjectionTime) < 0) {
-            throw new IllegalArgumentException("the ejection time is " + baseEjectionTime + " to " + ejectionTimeMax
+        if (values.baseEjectionTime.isNegative() || values.ejectionTimeMax.compareTo(values.baseEjectionTime) < 0) {
+            throw new IllegalArgumentException("the ejection time is " + values.baseEjectionTime + " to " + values.ejectionTimeMax
                     + "; it must not be negative, and the second value must not be smaller");
         }
-        if (!(maxEjectedFraction >= 0 && maxEjectedFraction <= 1)) {
-            throw new IllegalArgumentException("maxEjectedFraction is " + maxEjectedFraction + "; it must be 0 to 1");
+        if (!(values.maxEjectedFraction >= 0 && values.maxEjectedFraction <= 1)) {
+            throw new IllegalArgumentException("maxEjectedFraction is " + values.maxEjectedFraction + "; it must be 0 to 1");
         }
-        this.consecutiveFailures = consecutiveFailures;
-        this.baseEjectionTime = baseEjectionTime;
-        this.ejectionTimeMax = ejectionTimeMax;
-        this.maxEjectedFraction = maxEjectedFraction;
+        this.values = values;
+    }
+
+    private OutlierOptions with(Consumer<Values> change) {
+        Values copy = new Values();
+        copy.consecutiveFailures = values.consecutiveFailures;
+        copy.baseEjectionTime = values.baseEjectionTime;
+        copy.ejectionTimeMax = values.ejectionTimeMax;
+        copy.maxEjectedFraction = values.maxEjectedFraction;
+        change.accept(copy);
+        return new OutlierOptions(copy);
     }
 
     /**
@@ -43,7 +54,7 @@ public final class OutlierOptions {
      * connection.
      */
     public OutlierOptions withConsecutiveFailures(int failures) {
-        return new OutlierOptions(failures, baseEjectionTime, ejectionTimeMax, maxEjectedFraction);
+        return with(v -> v.consecutiveFailures = failures);
     }
 
     /**
@@ -53,29 +64,32 @@ public final class OutlierOptions {
      * @param max the longest time
      */
     OutlierOptions withEjectionTime(Duration base, Duration max) {
-        return new OutlierOptions(consecutiveFailures, base, max, maxEjectedFraction);
+        return with(v -> {
+v.baseEjectionTime = base;
+v.ejectionTimeMax = max;
+});
     }
 
     /**
      * Sets the fraction of the instances that can be ejected at the same time, 0 to 1. One instance is never ejected.
      */
     public OutlierOptions withMaxEjectedFraction(double fraction) {
-        return new OutlierOptions(consecutiveFailures, baseEjectionTime, ejectionTimeMax, fraction);
+        return with(v -> v.maxEjectedFraction = fraction);
     }
 
     int consecutiveFailures() {
-        return consecutiveFailures;
+        return values.consecutiveFailures;
     }
 
     Duration baseEjectionTime() {
-        return baseEjectionTime;
+        return values.baseEjectionTime;
     }
 
     Duration ejectionTimeMax() {
-        return ejectionTimeMax;
+        return values.ejectionTimeMax;
     }
 
     double maxEjectedFraction() {
-        return maxEjectedFraction;
+        return values.maxEjectedFraction;
     }
 }

@@ -3,6 +3,7 @@ package dev.baton.recipes.discovery;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,26 +14,36 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceViewOptions {
     /** Keeps suspects for 5 min if more than half of the instances vanish within 30 s. Uses no snapshot file. */
-    public static final ServiceViewOptions DEFAULT =
-            new ServiceViewOptions(0.5, Duration.ofSeconds(30), Duration.ofMinutes(5), null);
+    public static final ServiceViewOptions DEFAULT = new ServiceViewOptions(new Values());
 
-    private final double massExpiryFraction;
-    private final Duration massExpiryWindow;
-    private final Duration suspectTime;
-    private final @Nullable Path snapshotFile;
+    private final Values values;
 
-    private ServiceViewOptions(
-            double massExpiryFraction, Duration massExpiryWindow, Duration suspectTime, @Nullable Path snapshotFile) {
-        if (!(massExpiryFraction >= 0 && massExpiryFraction <= 1)) {
-            throw new IllegalArgumentException("massExpiryFraction is " + massExpiryFraction + "; it must be 0 to 1");
+    /** The values; they change only before the options exist. */
+    private static final class Values {
+        private double massExpiryFraction = 0.5;
+        private Duration massExpiryWindow = Duration.ofSeconds(30);
+        private Duration suspectTime = Duration.ofMinutes(5);
+        private @Nullable Path snapshotFile;
+    }
+
+    private ServiceViewOptions(Values values) {
+        if (!(values.massExpiryFraction >= 0 && values.massExpiryFraction <= 1)) {
+            throw new IllegalArgumentException("massExpiryFraction is " + values.massExpiryFraction + "; it must be 0 to 1");
         }
-        if (suspectTime.isNegative()) {
-            throw new IllegalArgumentException("suspectTime is " + suspectTime + "; it must not be negative");
+        if (values.suspectTime.isNegative()) {
+            throw new IllegalArgumentException("suspectTime is " + values.suspectTime + "; it must not be negative");
         }
-        this.massExpiryFraction = massExpiryFraction;
-        this.massExpiryWindow = Objects.requireNonNull(massExpiryWindow, "massExpiryWindow");
-        this.suspectTime = suspectTime;
-        this.snapshotFile = snapshotFile;
+        this.values = values;
+    }
+
+    private ServiceViewOptions with(Consumer<Values> change) {
+        Values copy = new Values();
+        copy.massExpiryFraction = values.massExpiryFraction;
+        copy.massExpiryWindow = values.massExpiryWindow;
+        copy.suspectTime = values.suspectTime;
+        copy.snapshotFile = values.snapshotFile;
+        change.accept(copy);
+        return new ServiceViewOptions(copy);
     }
 
     /**
@@ -44,12 +55,16 @@ public final class ServiceViewOptions {
      * @param suspectTime how long the view still shows them
      */
     public ServiceViewOptions withMassExpiry(double fraction, Duration window, Duration suspectTime) {
-        return new ServiceViewOptions(fraction, window, suspectTime, snapshotFile);
+        return with(v -> {
+v.massExpiryFraction = fraction;
+v.massExpiryWindow = Objects.requireNonNull(window, "window");
+v.suspectTime = suspectTime;
+});
     }
 
     /** Removes each instance from the view as soon as it vanishes, however many do. */
     public ServiceViewOptions withoutMassExpiryProtection() {
-        return new ServiceViewOptions(massExpiryFraction, massExpiryWindow, Duration.ZERO, snapshotFile);
+        return with(v -> v.suspectTime = Duration.ZERO);
     }
 
     /**
@@ -57,17 +72,17 @@ public final class ServiceViewOptions {
      * reach the ensemble.
      */
     public ServiceViewOptions withSnapshotFile(Path file) {
-        return new ServiceViewOptions(massExpiryFraction, massExpiryWindow, suspectTime, file);
+        return with(v -> v.snapshotFile = file);
     }
 
     MassExpiryGuard newGuard() {
         double never = 2;
         return new MassExpiryGuard(
-                suspectTime.isZero() ? never : massExpiryFraction, massExpiryWindow.toNanos(), suspectTime.toNanos());
+                values.suspectTime.isZero() ? never : values.massExpiryFraction, values.massExpiryWindow.toNanos(), values.suspectTime.toNanos());
     }
 
     @Nullable
     Path snapshotFile() {
-        return snapshotFile;
+        return values.snapshotFile;
     }
 }

@@ -1,21 +1,34 @@
 package dev.baton.recipes.group;
 
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /** Options of a {@link GroupView}. Immutable: each {@code with} method returns a changed copy. */
 public final class GroupViewOptions {
     /** Reads the data of members, and calls listeners after each change. */
-    public static final GroupViewOptions DEFAULT = new GroupViewOptions(true, Duration.ZERO);
+    public static final GroupViewOptions DEFAULT = new GroupViewOptions(new Values());
 
-    private final boolean readsData;
-    private final Duration quietPeriod;
+    private final Values values;
 
-    private GroupViewOptions(boolean readsData, Duration quietPeriod) {
-        if (quietPeriod.isNegative()) {
-            throw new IllegalArgumentException("quietPeriod is " + quietPeriod + "; it must not be negative");
+    /** The values; they change only before the options exist. */
+    private static final class Values {
+        private boolean readsData = true;
+        private Duration quietPeriod = Duration.ZERO;
+    }
+
+    private GroupViewOptions(Values values) {
+        if (values.quietPeriod.isNegative()) {
+            throw new IllegalArgumentException("quietPeriod is " + values.quietPeriod + "; it must not be negative");
         }
-        this.readsData = readsData;
-        this.quietPeriod = quietPeriod;
+        this.values = values;
+    }
+
+    private GroupViewOptions with(Consumer<Values> change) {
+        Values copy = new Values();
+        copy.readsData = values.readsData;
+        copy.quietPeriod = values.quietPeriod;
+        change.accept(copy);
+        return new GroupViewOptions(copy);
     }
 
     /**
@@ -23,7 +36,7 @@ public final class GroupViewOptions {
      * then empty, and {@link GroupMember#fencingToken()} is 0.
      */
     public GroupViewOptions withoutData() {
-        return new GroupViewOptions(false, quietPeriod);
+        return with(v -> v.readsData = false);
     }
 
     /**
@@ -32,14 +45,14 @@ public final class GroupViewOptions {
      * {@link GroupView#snapshot}. Default zero.
      */
     public GroupViewOptions withQuietPeriod(Duration newPeriod) {
-        return new GroupViewOptions(readsData, newPeriod);
+        return with(v -> v.quietPeriod = newPeriod);
     }
 
     boolean readsData() {
-        return readsData;
+        return values.readsData;
     }
 
     Duration quietPeriod() {
-        return quietPeriod;
+        return values.quietPeriod;
     }
 }

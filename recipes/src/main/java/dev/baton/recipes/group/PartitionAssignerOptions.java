@@ -2,20 +2,36 @@ package dev.baton.recipes.group;
 
 import dev.baton.recipes.internal.node.RecipeUtils;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /** Options of a member of a {@link PartitionAssigner}. Immutable: each {@code with} method returns a changed copy. */
 public final class PartitionAssignerOptions {
 
-    private final String id;
-    private final Duration quietPeriod;
+    private final Values values;
 
-    private PartitionAssignerOptions(String id, Duration quietPeriod) {
+    /** The values; they change only before the options exist. */
+    private static final class Values {
+        private final String id;
+        private Duration quietPeriod = Duration.ofSeconds(1);
 
-        if (quietPeriod.isNegative()) {
-            throw new IllegalArgumentException("quietPeriod is " + quietPeriod + "; it must not be negative");
+        Values(String id) {
+            this.id = id;
         }
-        this.id = RecipeUtils.name("member id", id);
-        this.quietPeriod = quietPeriod;
+    }
+
+    private PartitionAssignerOptions(Values values) {
+
+        if (values.quietPeriod.isNegative()) {
+            throw new IllegalArgumentException("quietPeriod is " + values.quietPeriod + "; it must not be negative");
+        }
+        this.values = values;
+    }
+
+    private PartitionAssignerOptions with(Consumer<Values> change) {
+        Values copy = new Values(values.id);
+        copy.quietPeriod = values.quietPeriod;
+        change.accept(copy);
+        return new PartitionAssignerOptions(copy);
     }
 
     /**
@@ -23,7 +39,7 @@ public final class PartitionAssignerOptions {
      * members.
      */
     public static PartitionAssignerOptions of(String id) {
-        return new PartitionAssignerOptions(id, Duration.ofSeconds(1));
+        return new PartitionAssignerOptions(new Values(RecipeUtils.name("member id", id)));
     }
 
     /**
@@ -32,14 +48,14 @@ public final class PartitionAssignerOptions {
      * leader counts.
      */
     public PartitionAssignerOptions withQuietPeriod(Duration newPeriod) {
-        return new PartitionAssignerOptions(id, newPeriod);
+        return with(v -> v.quietPeriod = newPeriod);
     }
 
     String id() {
-        return id;
+        return values.id;
     }
 
     Duration quietPeriod() {
-        return quietPeriod;
+        return values.quietPeriod;
     }
 }

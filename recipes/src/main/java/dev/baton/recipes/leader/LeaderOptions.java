@@ -5,6 +5,7 @@ import dev.baton.recipes.internal.contention.HealthChecker;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.lock.LockOwner;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Options of a {@link LeaderLatch}. Immutable: each {@code with} method returns a changed copy. */
@@ -18,7 +19,12 @@ public final class LeaderOptions {
          */
         SELECTOR("lock-");
 
-        private final String label;
+        private final Values values;
+
+    /** The values; they change only before the options exist. */
+    private static final class Values {
+        private String label;
+    }
 
         Layout(String label) {
             this.label = label;
@@ -30,19 +36,23 @@ public final class LeaderOptions {
     }
 
     /** The host name and the process id as the id, the layout of Curator's latch, and no health check. */
-    public static final LeaderOptions DEFAULT = new LeaderOptions("", Layout.LATCH, null, null);
+    public static final LeaderOptions DEFAULT = new LeaderOptions(new Values());
 
     private final String id;
     private final Layout layout;
     private final @Nullable HealthCheck health;
     private final @Nullable Duration revocationGrace;
 
-    private LeaderOptions(String id, Layout layout, @Nullable HealthCheck health, @Nullable Duration revocationGrace) {
+    private LeaderOptions(Values values) {
 
-        this.id = id;
-        this.layout = layout;
-        this.health = health;
-        this.revocationGrace = revocationGrace;
+        this.values = values;
+    }
+
+    private LeaderOptions with(Consumer<Values> change) {
+        Values copy = new Values();
+        copy.label = values.label;
+        change.accept(copy);
+        return new LeaderOptions(copy);
     }
 
     /**
@@ -51,7 +61,7 @@ public final class LeaderOptions {
      * @param id names this participant for {@link Participant#id()}, for example the name of the pod
      */
     public static LeaderOptions of(String id) {
-        return new LeaderOptions(id, Layout.LATCH, null, null);
+        return DEFAULT.with(v -> v.label = id);
     }
 
     /**
@@ -59,7 +69,7 @@ public final class LeaderOptions {
      * layout.
      */
     public LeaderOptions withLayout(Layout newLayout) {
-        return new LeaderOptions(id, newLayout, health, revocationGrace);
+        return with(v -> v.label = id);
     }
 
     /**
@@ -68,7 +78,7 @@ public final class LeaderOptions {
      * @param check from {@link HealthCheck#polling}
      */
     public LeaderOptions withHealthCheck(HealthCheck check) {
-        return new LeaderOptions(id, layout, HealthChecker.requirePolling(check), revocationGrace);
+        return with(v -> v.label = id);
     }
 
     /**
@@ -79,7 +89,7 @@ public final class LeaderOptions {
      */
     public LeaderOptions withRevocationGrace(Duration newGrace) {
         RecipeUtils.positiveOrNull("revocationGrace", newGrace);
-        return new LeaderOptions(id, layout, health, newGrace);
+        return with(v -> v.label = id);
     }
 
     String id() {

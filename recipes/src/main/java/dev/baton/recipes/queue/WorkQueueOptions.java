@@ -1,6 +1,7 @@
 package dev.baton.recipes.queue;
 
 import dev.baton.recipes.internal.node.RecipeUtils;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,19 +13,34 @@ public final class WorkQueueOptions<T> {
     /** Items in the order of arrival, at most 10,000; claims below {@code <path>-claims}. */
     public static final WorkQueueOptions<Object> DEFAULT = of(QueueOrder.arrival());
 
-    private final QueueOrder<T> order;
-    private final @Nullable String claimPath;
-    private final int maxItems;
+    private final Values<T> values;
 
-    private WorkQueueOptions(QueueOrder<T> order, @Nullable String claimPath, int maxItems) {
-        this.order = order;
-        this.claimPath = claimPath;
-        this.maxItems = maxItems;
+    /** The values; they change only before the options exist. */
+    private static final class Values<T> {
+        private final QueueOrder<T> order;
+        private @Nullable String claimPath;
+        private int maxItems = SimpleQueue.ITEMS_MAX_DEFAULT;
+
+        Values(QueueOrder<T> order) {
+            this.order = order;
+        }
+    }
+
+    private WorkQueueOptions(Values<T> values) {
+        this.values = values;
+    }
+
+    private WorkQueueOptions<T> with(Consumer<Values<T>> change) {
+        Values<T> copy = new Values<>(values.order);
+        copy.claimPath = values.claimPath;
+        copy.maxItems = values.maxItems;
+        change.accept(copy);
+        return new WorkQueueOptions<>(copy);
     }
 
     /** Returns the default options with an order. */
     public static <T> WorkQueueOptions<T> of(QueueOrder<T> order) {
-        return new WorkQueueOptions<>(order, null, SimpleQueue.ITEMS_MAX_DEFAULT);
+        return new WorkQueueOptions<>(new Values<>(order));
     }
 
     /**
@@ -32,7 +48,7 @@ public final class WorkQueueOptions<T> {
      * calls it {@code lockPath}.
      */
     public WorkQueueOptions<T> withClaimPath(String newClaimPath) {
-        return new WorkQueueOptions<>(order, RecipeUtils.path(newClaimPath), maxItems);
+        return with(v -> v.claimPath = RecipeUtils.path(newClaimPath));
     }
 
     /** Returns these options with another limit for the number of items, which includes claimed ones. */
@@ -40,31 +56,31 @@ public final class WorkQueueOptions<T> {
         if (newMaxItems < 1) {
             throw new IllegalArgumentException("maxItems is " + newMaxItems + "; it must be positive");
         }
-        return new WorkQueueOptions<>(order, claimPath, newMaxItems);
+        return with(v -> v.maxItems = newMaxItems);
     }
 
     QueueOrder<T> order() {
-        return order;
+        return values.order;
     }
 
     int maxItems() {
-        return maxItems;
+        return values.maxItems;
     }
 
     /** Returns the parent of the claims for a queue's path. */
     String claimPath(String queuePath) {
-        if (claimPath == null) {
+        if (values.claimPath == null) {
             return queuePath + "-claims";
         }
-        if (claimPath.equals(queuePath) || claimPath.startsWith(queuePath + "/")) {
+        if (values.claimPath.equals(queuePath) || values.claimPath.startsWith(queuePath + "/")) {
             throw new IllegalArgumentException(
-                    "the claim path " + claimPath + " is inside of the queue " + queuePath + "; choose another one");
+                    "the claim path " + values.claimPath + " is inside of the queue " + queuePath + "; choose another one");
         }
-        return claimPath;
+        return values.claimPath;
     }
 
     @Override
     public String toString() {
-        return "WorkQueueOptions[" + order + ", claimPath=" + claimPath + ", maxItems=" + maxItems + "]";
+        return "WorkQueueOptions[" + values.order + ", claimPath=" + values.claimPath + ", maxItems=" + values.maxItems + "]";
     }
 }
