@@ -7,6 +7,7 @@ import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.node.Callbacks;
+import dev.baton.recipes.internal.node.EphemeralNode;
 import dev.baton.recipes.internal.node.MaintainedNode;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.RecipeTimer;
@@ -41,7 +42,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     private final CompletableFuture<DoubleBarrierEntry> entered = new CompletableFuture<>();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
     private final AtomicBoolean awaiting = new AtomicBoolean();
-    private volatile MaintainedNode node;
+    private volatile EphemeralNode node;
     private volatile long fencingToken;
 
     /** The zxid at which this client saw all members; 0 before. */
@@ -70,7 +71,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
                 entry.onPresent(czxid);
             }
         };
-        entry.node = MaintainedNode.brief(client, ZnodePath.child(path, entry.name), new byte[0], listener)
+        entry.node = EphemeralNode.brief(client, ZnodePath.child(path, entry.name), new byte[0], listener)
                 .start();
         RecipeUtils.onTimeout(
                 entry.entered,

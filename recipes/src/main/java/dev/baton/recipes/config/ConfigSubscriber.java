@@ -2,6 +2,7 @@ package dev.baton.recipes.config;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.internal.node.EphemeralNode;
 import dev.baton.recipes.internal.node.MaintainedNode;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
@@ -35,7 +36,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     private static final int MESSAGE_CHARS_MAX = 2_000;
 
     private final ConfigInstance instance;
-    private final MaintainedNode node;
+    private final EphemeralNode node;
     private final ConfigView view;
     private volatile ConfigVersion applied = ConfigVersion.NONE;
 
@@ -47,7 +48,7 @@ public final class ConfigSubscriber implements AutoCloseable {
         this.instance = instance;
         String path = ZnodePath.child(updater.acknowledgements(), instance.id());
         byte[] noVersion = ConfigStateJson.writeAcknowledgement(new Acknowledgement(instance, 0, true, ""));
-        this.node = MaintainedNode.ephemeral(updater.client(), path, noVersion, true, new MaintainedNode.Listener() {})
+        this.node = EphemeralNode.of(updater.client(), path, noVersion, true, new MaintainedNode.Listener() {})
                 .start();
         this.view = new ConfigView(updater, lastKnown, instance, false);
         SerialExecutor thread = new SerialExecutor(RecipeTimer::background);

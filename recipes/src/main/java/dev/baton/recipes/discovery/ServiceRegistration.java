@@ -7,6 +7,7 @@ import dev.baton.client.internal.ClientHooks;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.internal.node.Callbacks;
+import dev.baton.recipes.internal.node.EphemeralNode;
 import dev.baton.recipes.internal.node.MaintainedNode;
 import dev.baton.recipes.internal.node.RecipeTimer;
 import dev.baton.recipes.internal.node.RecipeUtils;
@@ -49,7 +50,7 @@ public final class ServiceRegistration implements AutoCloseable {
     private final BatonClient client;
     private final Callbacks callbacks;
     private final String path;
-    private final MaintainedNode node;
+    private final EphemeralNode node;
     private InstanceJson.Entry entry; // guarded by this
     private volatile @Nullable RegistrationHealthMonitor healthMonitor;
 
@@ -60,9 +61,9 @@ public final class ServiceRegistration implements AutoCloseable {
         this.path = path;
         byte[] json = InstanceJson.write(instance);
         this.node = instance.type() == ServiceType.DYNAMIC_SEQUENTIAL
-                ? MaintainedNode.sequential(client, path, json, new NodeListener())
+                ? EphemeralNode.sequential(client, path, json, new NodeListener())
                         .start()
-                : MaintainedNode.ephemeral(client, path, json, true, new NodeListener())
+                : EphemeralNode.of(client, path, json, true, new NodeListener())
                         .start();
     }
 

@@ -9,9 +9,11 @@ import dev.baton.client.internal.ClientHooks;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.CreateMode;
 import dev.baton.recipes.internal.node.Callbacks;
+import dev.baton.recipes.internal.node.EphemeralNode;
 import dev.baton.recipes.internal.node.MaintainedNode;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.node.SerialExecutor;
+import dev.baton.recipes.internal.node.TtlNode;
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
 import java.time.Duration;
 import java.util.List;
@@ -86,7 +88,7 @@ public final class PersistentNode implements AutoCloseable {
         return new PersistentNode(
                 client,
                 RecipeUtils.path(path),
-                listener -> MaintainedNode.ephemeral(client, path, own, false, listener));
+                listener -> EphemeralNode.of(client, path, own, false, listener));
     }
 
     /**
@@ -98,7 +100,7 @@ public final class PersistentNode implements AutoCloseable {
     public static PersistentNode sequential(BatonClient client, String path, byte[] data) {
         byte[] own = data.clone();
         return new PersistentNode(
-                client, RecipeUtils.path(path), listener -> MaintainedNode.sequential(client, path, own, listener));
+                client, RecipeUtils.path(path), listener -> EphemeralNode.sequential(client, path, own, listener));
     }
 
     /**
@@ -118,7 +120,7 @@ public final class PersistentNode implements AutoCloseable {
         var unused = CreateOptions.of(CreateMode.PERSISTENT_WITH_TTL).withTtl(ttl); // rejects invalid times
         byte[] own = data.clone();
         return new PersistentNode(
-                client, RecipeUtils.path(path), listener -> MaintainedNode.withTtl(client, path, own, ttl, listener));
+                client, RecipeUtils.path(path), listener -> new TtlNode(client, path, own, ttl, listener));
     }
 
     /**

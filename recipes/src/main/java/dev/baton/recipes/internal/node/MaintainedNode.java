@@ -1,83 +1,15 @@
 package dev.baton.recipes.internal.node;
 
-import dev.baton.client.BatonClient;
-import dev.baton.client.CreateOptions;
-import dev.baton.client.CreateResult;
-import dev.baton.client.DeleteOptions;
-import dev.baton.client.Transaction;
-import dev.baton.client.error.Applied;
-import dev.baton.client.error.ClientClosedException;
-import dev.baton.client.error.NoNodeException;
-import dev.baton.client.event.ListenerRegistration;
-import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ClientHooks;
-import dev.baton.client.internal.SafeLogger;
-import dev.baton.data.AddWatchMode;
-import dev.baton.data.CreateMode;
-import dev.baton.recipes.internal.statemachine.EphemeralNodeMachine;
 import dev.baton.recipes.internal.statemachine.NodeCommands;
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
-import dev.baton.recipes.internal.statemachine.NodeEvents;
-import dev.baton.recipes.internal.statemachine.NodeFailure;
-import dev.baton.recipes.internal.statemachine.NodeSnapshot;
-import dev.baton.recipes.internal.statemachine.TtlNodeMachine;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.UUID;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
-/**
- * Keeps a znode and its data across sessions: an ephemeral one by an {@link EphemeralNodeMachine}, one with a time to
- * live by a {@link TtlNodeMachine}.
- *
- * <p>This class drives the machine: it sends the commands as requests, and passes on replies, watch events and session
- * changes. It handles one event at a time, on the thread that delivers it: mostly the event loop.
- */
-public final class MaintainedNode {
-    private static final Logger LOG = SafeLogger.of(MaintainedNode.class);
-    private static final CreateOptions EPHEMERAL = CreateOptions.of(CreateMode.EPHEMERAL);
-    private static final CreateOptions SEQUENTIAL = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL);
-    private static final byte[] NOTHING = {};
-    private static final int REFRESHES_WITHIN_TTL = 2;
-
-    private final BatonClient client;
-    private final @Nullable Duration ttl;
-    private final Listener listener;
-    private final SerialExecutor serial = new SerialExecutor();
-    private final CompletableFuture<Void> established = new CompletableFuture<>();
-    private final CompletableFuture<Void> finished = new CompletableFuture<>();
-    private final List<Pending> pending = new ArrayList<>(); // guarded by itself
-    private byte[] desired; // guarded by pending
-
-    // only tasks of serial use these
-    private final NodeEvents machine;
-    private final Map<Integer, ScheduledFuture<?>> pauses = new HashMap<>(4);
-    private @Nullable ListenerRegistration states;
-    private @Nullable ListenerRegistration watch;
-    private @Nullable ScheduledFuture<?> refresh;
-
-    // only tasks of serial write these
-    private volatile String path;
-    private volatile boolean present;
-    private volatile long czxid;
-    private volatile @Nullable Absence absence;
-    private volatile @Nullable Throwable refusal;
-
-    private record Pending(byte[] data, CompletableFuture<Void> done) {}
-
+/** A znode that the client keeps, with its data, across sessions: an {@link EphemeralNode} or a {@link TtlNode}. */
+public interface MaintainedNode {
     /** Receives the reports of {@link NodeCommands}, one at a time. It must not run code of the user. */
-    public interface Listener {
+    interface Listener {
         /** Reports that the znode exists, and again when it has new data. */
         default void present(long czxid) {}
 
@@ -98,107 +30,23 @@ public final class MaintainedNode {
         }
     }
 
-    private MaintainedNode(
-            BatonClient client,
-            String path,
-            byte[] data,
-            @Nullable Duration ttl,
-            Listener listener,
-            Function<NodeCommands, NodeEvents> machine) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.path = path;
-        this.desired = data;
-        this.ttl = ttl;
-        this.listener = listener;
-        this.machine = machine.apply(new Commands());
-    }
-
-    /**
-     * Returns an ephemeral znode, which the client keeps after {@link #start}.
-     *
-     * @param takesOver as in {@link EphemeralNodeMachine}
-     */
-    public static MaintainedNode ephemeral(
-            BatonClient client, String path, byte[] data, boolean takesOver, Listener listener) {
-        return new MaintainedNode(
-                client, path, data, null, listener, out -> new EphemeralNodeMachine(out, path, data, takesOver, false));
-    }
-
-    /** Does the same for a znode that probably exists for a short time only, and that no other client creates. */
-    public static MaintainedNode brief(BatonClient client, String path, byte[] data, Listener listener) {
-        return new MaintainedNode(
-                client, path, data, null, listener, out -> new EphemeralNodeMachine(out, path, data, false, true));
-    }
-
-    /** Does the same for a znode whose name ends in a number from the server. */
-    public static MaintainedNode sequential(BatonClient client, String path, byte[] data, Listener listener) {
-        UUID id = UUID.randomUUID();
-        return new MaintainedNode(
-                client, path, data, null, listener, out -> EphemeralNodeMachine.sequential(out, path, data, id));
-    }
-
-    /**
-     * Does the same for a znode that no session owns. The server removes it some time after the client has stopped to
-     * keep it.
-     *
-     * @param ttl that time
-     */
-    public static MaintainedNode withTtl(
-            BatonClient client, String path, byte[] data, Duration ttl, Listener listener) {
-        return new MaintainedNode(
-                client, path, data, ttl, listener, out -> new TtlNodeMachine(out, path, data, ttl.toMillis()));
-    }
-
     /** Starts to keep the znode, unless it was started or closed before. */
-    public MaintainedNode start() {
-        tell(events -> {
-            if (states == null) {
-                states = ClientHooks.addListener(client, change -> tell(RecipeUtils.eventOf(change)));
-                if (ttl != null) {
-                    refreshAfter(ttl.dividedBy(REFRESHES_WITHIN_TTL));
-                }
-                RecipeUtils.firstEventOf(client).accept(events);
-            }
-        });
-        return this;
-    }
-
-    private void refreshAfter(Duration interval) {
-        refresh = RecipeTimer.after(
-                interval,
-                () -> tell(events -> {
-                    refreshAfter(interval);
-                    events.changed();
-                }));
-    }
+    MaintainedNode start();
 
     /** Returns the path of the znode. The path of a sequential znode has no number before the first creation. */
-    public String path() {
-        return path;
-    }
+    String path();
 
     /**
      * Returns a future that completes when the znode exists for the first time. It fails if the server refuses the
      * znode, or if the client is closed.
      */
-    public CompletableFuture<Void> established() {
-        return established.copy();
-    }
+    CompletableFuture<Void> established();
 
-    /** Returns whether the znode existed at the last read and belongs to the present session. */
-    public boolean isPresent() {
-        return present;
-    }
+    /** Returns whether the znode existed at the last read, and the connection has not broken since. */
+    boolean isPresent();
 
     /** Returns the czxid of the last known znode, or 0 if there was none. */
-    public long czxid() {
-        return czxid;
-    }
-
-    /** Returns why the server refuses the znode; null if it does not. */
-    public @Nullable Throwable refused() {
-        return !present && absence == Absence.REFUSED ? refusal() : null;
-    }
+    long czxid();
 
     /**
      * Writes new data into the znode.
@@ -206,296 +54,12 @@ public final class MaintainedNode {
      * @return completes when the znode has the data, or later ones. Fails if the server refuses the data; then the
      *     znode keeps the old ones
      */
-    public CompletableFuture<Void> updateAsync(byte[] data) {
-        CompletableFuture<Void> done = prepareAsync(data);
-        writePrepared();
-        return done;
-    }
-
-    /**
-     * Does the same as {@link #updateAsync}, but only {@link #writePrepared()} begins to write. So the caller may hold
-     * a lock, which {@code writePrepared} does not allow.
-     */
-    public CompletableFuture<Void> prepareAsync(byte[] data) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        synchronized (pending) {
-            desired = data;
-            pending.add(new Pending(data, done));
-        }
-        return done;
-    }
-
-    /** Begins to write prepared data. */
-    public void writePrepared() {
-        tell(events -> events.setData(desired()));
-        if (finished.isDone()) {
-            failPending();
-        }
-    }
-
-    /** Returns the newest data, which can be newer than the update that the event was made for. */
-    private byte[] desired() {
-        synchronized (pending) {
-            return desired;
-        }
-    }
-
-    private void adoptEdit(byte[] data) {
-        synchronized (pending) {
-            desired = data;
-            pending.replaceAll(one -> new Pending(data, one.done()));
-        }
-    }
+    CompletableFuture<Void> updateAsync(byte[] data);
 
     /**
      * Stops to keep the znode.
      *
-     * @return completes when the znode is deleted, or is certain to end with its session
+     * @return completes when the znode is deleted, or is certain to end with its session or its time to live
      */
-    public CompletableFuture<Void> closeAsync() {
-        return closeAsync(null);
-    }
-
-    /** Does the same, and writes final data right before the deletion. Watchers see them, unless connections break. */
-    public CompletableFuture<Void> closeAsync(byte @Nullable [] finalData) {
-        tell(events -> events.stop(finalData));
-        return finished.copy();
-    }
-
-    private Throwable refusal() {
-        Throwable last = refusal;
-        return last == null ? new IllegalStateException("refused: " + path) : last;
-    }
-
-    /** Removes and returns the updates up to these data: later data have replaced those of earlier ones. */
-    private List<Pending> takeUpTo(byte[] data) {
-        List<Pending> reached = new ArrayList<>();
-        synchronized (pending) {
-            for (int i = pending.size() - 1; i >= 0; i--) {
-                if (Arrays.equals(pending.get(i).data(), data)) {
-                    List<Pending> head = pending.subList(0, i + 1);
-                    reached.addAll(head);
-                    head.clear();
-                    break;
-                }
-            }
-        }
-        return reached;
-    }
-
-    /** Passes an event to the machine, after all earlier ones. */
-    private void tell(Consumer<? super NodeEvents> event) {
-        serial.execute(() -> {
-            try {
-                if (!finished.isDone()) {
-                    event.accept(machine);
-                }
-            } catch (Throwable e) {
-                // Code of the user threw, for example for a request. No reply to that request will come.
-                LOG.warn("the client no longer keeps a znode path={}", path, e);
-                refusal = e;
-                end();
-            }
-        });
-    }
-
-    private void end() {
-        present = false;
-        close(states);
-        close(watch);
-        RecipeUtils.cancel(refresh);
-        pauses.values().forEach(RecipeUtils::cancel);
-        finished.complete(null);
-        failPending();
-    }
-
-    private static void close(@Nullable ListenerRegistration registration) {
-        if (registration != null) {
-            registration.close();
-        }
-    }
-
-    private void failPending() {
-        List<Pending> left;
-        synchronized (pending) {
-            left = List.copyOf(pending);
-            pending.clear();
-        }
-        Throwable end = client.state().isFinal()
-                ? new ClientClosedException(RecipeUtils.context("announce", path, client), Applied.NO)
-                : new CancellationException("no longer announced: " + path);
-        left.forEach(one -> one.done().completeExceptionally(end));
-        established.completeExceptionally(end);
-    }
-
-    /** Executes the commands of the machine, which calls it in tasks of {@link #serial}. */
-    private final class Commands implements NodeCommands {
-        @Override
-        public void watch(int ticket, String target) {
-            // The event enters the queue twice. So it cannot overtake a reply that arrived while the request was sent.
-            var added = client.addWatchAsync(
-                    target, AddWatchMode.PERSISTENT, event -> serial.execute(() -> tell(NodeEvents::changed)));
-            onReply(ticket, added, (events, registration) -> {
-                close(watch);
-                watch = registration;
-                events.watching(ticket);
-            });
-            added.thenAccept(registration -> serial.execute(() -> {
-                if (finished.isDone()) {
-                    registration.close();
-                }
-            }));
-        }
-
-        @Override
-        public void read(int ticket, String target, boolean sync) {
-            onReply(ticket, NodeWatch.readDataAsync(client, target, sync), (events, node) -> events.seen(ticket, node));
-        }
-
-        @Override
-        public void list(int ticket, String target, boolean sync) {
-            onReply(
-                    ticket,
-                    NodeWatch.readChildrenAsync(client, target, sync),
-                    (events, node) -> events.seen(ticket, node));
-        }
-
-        @Override
-        public void create(int ticket, String target, byte[] data) {
-            onCreated(ticket, client.createAsync(target, data, EPHEMERAL.withParents()));
-        }
-
-        @Override
-        public void createSequential(int ticket, String prefix, byte[] data, Consumer<String> named) {
-            onReply(ticket, client.createAsync(prefix, data, SEQUENTIAL.withParents()), (events, created) -> {
-                named.accept(created.path());
-                events.done(ticket, NodeSnapshot.of(created.stat()));
-            });
-        }
-
-        @Override
-        public void createWithTtl(int ticket, String target, byte[] data, long ttlMillis, @Nullable String child) {
-            CreateOptions options =
-                    CreateOptions.of(CreateMode.PERSISTENT_WITH_TTL).withTtl(Duration.ofMillis(ttlMillis));
-            Transaction alone = client.transaction().create(target, data, options);
-            var created = (child == null ? alone : alone.create(child, NOTHING, options))
-                    .commitAsync()
-                    .thenApply(result -> result.created(0))
-                    .exceptionallyCompose(
-                            error -> child != null && CallbackFuture.unwrapped(error) instanceof NoNodeException
-                                    ? createWithParents(target, data, child, options)
-                                    : CompletableFuture.failedFuture(error));
-            onCreated(ticket, created);
-        }
-
-        /**
-         * Creates the znodes one after the other, because a transaction cannot create missing parents. If the second
-         * creation fails, the first znode ends with its time to live.
-         */
-        private CompletableFuture<CreateResult> createWithParents(
-                String target, byte[] data, String child, CreateOptions options) {
-            return client.createAsync(target, data, options.withParents())
-                    .thenCompose(
-                            made -> client.createAsync(child, NOTHING, options).thenApply(created -> made));
-        }
-
-        @Override
-        public void write(int ticket, String target, byte[] data, int version) {
-            var written = client.setDataAsync(target, data, version);
-            onReply(ticket, written, (events, stat) -> events.done(ticket, NodeSnapshot.of(stat)));
-        }
-
-        @Override
-        public void delete(int ticket, String target, int version) {
-            var deleted = client.deleteAsync(target, DeleteOptions.DEFAULT.withVersion(version));
-            onReply(ticket, deleted, (events, nothing) -> events.done(ticket, NodeSnapshot.MISSING));
-        }
-
-        @Override
-        public void replace(int ticket, String target, byte[] data, int version) {
-            Transaction both = client.transaction().delete(target, version).create(target, data, EPHEMERAL);
-            onCreated(ticket, both.commitAsync().thenApply(result -> result.created(1)));
-        }
-
-        private void onCreated(int ticket, CompletableFuture<CreateResult> request) {
-            onReply(ticket, request, (events, created) -> events.done(ticket, NodeSnapshot.of(created.stat())));
-        }
-
-        private <T> void onReply(int ticket, CompletableFuture<T> request, BiConsumer<NodeEvents, T> success) {
-            request.whenComplete((value, error) -> tell(events -> {
-                if (error == null) {
-                    success.accept(events, value);
-                    return;
-                }
-                Throwable cause = CallbackFuture.unwrapped(error);
-                NodeFailure failure = RecipeUtils.failureOf(cause);
-                if (RecipeUtils.isFinal(cause)) {
-                    events.clientClosed();
-                } else {
-                    refusal = failure == NodeFailure.REFUSED ? cause : refusal;
-                    events.failed(ticket, failure);
-                }
-            }));
-        }
-
-        @Override
-        public void pause(int ticket, int attempt) {
-            Runnable over = () -> tell(events -> {
-                pauses.remove(ticket);
-                events.pauseOver(ticket);
-            });
-            pauses.put(ticket, RecipeTimer.afterNanos(RecipeTimer.pauseNanos(attempt), over));
-        }
-
-        @Override
-        public byte @Nullable [] edited(byte @Nullable [] own, byte[] found) {
-            return listener.edited(own, found, MaintainedNode.this::adoptEdit);
-        }
-
-        @Override
-        public void named(String wholePath) {
-            path = wholePath;
-        }
-
-        @Override
-        public void present(NodeSnapshot snapshot) {
-            LOG.debug("present path={} {}", path, snapshot);
-            czxid = snapshot.czxid();
-            present = true;
-            established.complete(null);
-            takeUpTo(snapshot.bytes()).forEach(one -> one.done().complete(null));
-            report(() -> listener.present(snapshot.czxid()));
-        }
-
-        @Override
-        public void absent(Absence reason) {
-            LOG.debug("absent path={} reason={}", path, reason);
-            present = false;
-            absence = reason;
-            if (reason == Absence.REFUSED) {
-                established.completeExceptionally(refusal());
-            }
-            report(() -> listener.absent(reason));
-        }
-
-        @Override
-        public void declined(byte[] data, byte @Nullable [] kept) {
-            report(() -> listener.declined(data, kept));
-            takeUpTo(data).forEach(one -> one.done().completeExceptionally(refusal()));
-        }
-
-        /** Calls the listener. Its exception does not end the machine. */
-        private void report(Runnable call) {
-            try {
-                call.run();
-            } catch (Throwable e) {
-                LOG.warn("a recipe threw an exception path={}", path, e);
-            }
-        }
-
-        @Override
-        public void finished() {
-            end();
-        }
-    }
+    CompletableFuture<Void> closeAsync();
 }

@@ -99,6 +99,11 @@ abstract class SessionTask implements SessionEvents {
         pause = RecipeTimer.afterNanos(nanos, () -> tell(() -> pause = number == pauses ? null : pause));
     }
 
+    /** Returns whether the client is connected to a server that accepts writes. */
+    final boolean isUp() {
+        return up;
+    }
+
     final boolean isEnded() {
         return ended;
     }
@@ -122,12 +127,12 @@ abstract class SessionTask implements SessionEvents {
     }
 
     @Override
-    public final void sessionDown() {
+    public void sessionDown() {
         up = false;
     }
 
     @Override
-    public final void sessionLost(long sessionId) {
+    public void sessionLost(long sessionId) {
         if (session == sessionId) {
             session = 0;
             up = false;

@@ -42,8 +42,11 @@ import org.jspecify.annotations.Nullable;
  *       takes no extra time. Watchers can miss the data if connections break.
  *   <li><b>Stop</b> waits for the command under way, so that a late creation leaves no znode.
  * </ul>
+ *
+ * <p>The driver calls one method at a time, and none after {@link NodeCommands#finished}. Each command gets exactly one
+ * reply, with the ticket of the command. A reply after {@link #changed} includes at least that change.
  */
-public final class EphemeralNodeMachine implements NodeEvents {
+public final class EphemeralNodeMachine implements SessionEvents {
     private static final int NONE = 0;
     private static final int FORMER_SESSIONS_MAX = 64;
     private static final int CONFLICTS_AT_ONCE_MAX = 3;
@@ -196,7 +199,7 @@ public final class EphemeralNodeMachine implements NodeEvents {
         finish();
     }
 
-    @Override
+    /** Sets the data that the caller wants the znode to have. */
     public void setData(byte[] data) {
         desired = data;
         tellsAgain = true;
@@ -204,7 +207,11 @@ public final class EphemeralNodeMachine implements NodeEvents {
         reconcile();
     }
 
-    @Override
+    /**
+     * Stops to keep the znode.
+     *
+     * @param lastData the data that watchers should see right before a deletion; null for none
+     */
     public void stop(byte @Nullable [] lastData) {
         finalData = stopping ? finalData : lastData;
         stopping = true;
@@ -212,7 +219,7 @@ public final class EphemeralNodeMachine implements NodeEvents {
         reconcile();
     }
 
-    @Override
+    /** Learns that the watch is set, for as long as the session lives. */
     public void watching(int ticket) {
         if (ticket == watchTicket) {
             watchTicket = NONE;
@@ -222,7 +229,7 @@ public final class EphemeralNodeMachine implements NodeEvents {
         reconcile();
     }
 
-    @Override
+    /** Learns that the znode may have changed. The driver can call this method any number of times. */
     public void changed() {
         if (workTicket == NONE) {
             fresh = false;
@@ -230,7 +237,7 @@ public final class EphemeralNodeMachine implements NodeEvents {
         reconcile();
     }
 
-    @Override
+    /** Receives the end of a pause. */
     public void pauseOver(int ticket) {
         watchesOwnNode |= ticket == ownWatchDelayTicket;
         if (ticket == pauseTicket) {
@@ -241,7 +248,7 @@ public final class EphemeralNodeMachine implements NodeEvents {
         reconcile();
     }
 
-    @Override
+    /** Receives the reply to a read or a list. */
     public void seen(int ticket, NodeSnapshot snapshot) {
         if (ticket != workTicket) {
             return;
@@ -266,7 +273,7 @@ public final class EphemeralNodeMachine implements NodeEvents {
         commands.named(path);
     }
 
-    @Override
+    /** Receives the znode after a command has changed it, without its data. */
     public void done(int ticket, NodeSnapshot snapshot) {
         if (ticket == workTicket) {
             answered(snapshot.exists() ? snapshot.withData(workData) : snapshot);
@@ -284,7 +291,7 @@ public final class EphemeralNodeMachine implements NodeEvents {
         }
     }
 
-    @Override
+    /** Learns that a command has failed. */
     public void failed(int ticket, NodeFailure failure) {
         if (ticket == watchTicket) {
             watchTicket = NONE;

@@ -4,8 +4,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests and reports of a machine that keeps a znode. The driver sends the requests in their order, and never
- * repeats a write by itself. It passes each reply to {@link NodeEvents} after the present call of the machine has
+ * The requests and reports of an {@link EphemeralNodeMachine}. The driver sends the requests in their order, and never
+ * repeats a write by itself. It passes each reply to {@link EphemeralNodeMachine} after the present call of the machine has
  * returned.
  */
 public interface NodeCommands {
@@ -44,18 +44,9 @@ public interface NodeCommands {
     /**
      * Does the same for a znode whose name ends in a number from the server.
      *
-     * @param named receives the whole path right before {@link NodeEvents#done}
+     * @param named receives the whole path right before {@link EphemeralNodeMachine#done}
      */
     void createSequential(int ticket, String prefix, byte[] data, Consumer<String> named);
-
-    /**
-     * Creates a znode with a time to live, and its missing parents. The server removes the znode when it has no
-     * children and no client has written it for that time.
-     *
-     * @param child the path of a child with the same time to live; null for none. The driver creates it in the same
-     *     transaction unless parents are missing
-     */
-    void createWithTtl(int ticket, String path, byte[] data, long ttlMillis, @Nullable String child);
 
     /** Replaces the data of a znode if it has this version; -1 stands for any version. */
     void write(int ticket, String path, byte[] data, int version);
@@ -66,7 +57,7 @@ public interface NodeCommands {
     /** Deletes a znode if it has this version, and creates it as an ephemeral znode, in one transaction. */
     void replace(int ticket, String path, byte[] data, int version);
 
-    /** Asks for {@link NodeEvents#pauseOver} after a pause that grows with each attempt, counted from 1. */
+    /** Asks for {@link EphemeralNodeMachine#pauseOver} after a pause that grows with each attempt, counted from 1. */
     void pause(int ticket, int attempt);
 
     /**
@@ -83,7 +74,7 @@ public interface NodeCommands {
     /** Reports the path of a sequential znode, once, before the znode is present. */
     void named(String path);
 
-    /** Reports that the znode exists. An ephemeral one has the wanted data and belongs to the present session. */
+    /** Reports that the znode exists, has the wanted data and belongs to the present session. */
     void present(NodeSnapshot snapshot);
 
     /** Reports that the znode does not exist, or that the machine cannot prove that it does. */

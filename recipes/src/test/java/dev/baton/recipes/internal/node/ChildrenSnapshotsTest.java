@@ -1,12 +1,8 @@
 package dev.baton.recipes.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.never;
-import static org.mockito.Mockito.verify;
-import static org.mockito.Mockito.when;
+import static org.mockito.Mockito.mockStatic;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeChildren;
@@ -14,14 +10,17 @@ import dev.baton.client.NodeData;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.ServerErrorException;
 import dev.baton.client.event.ConnectionState;
+import dev.baton.client.event.ConnectionStateChange;
+import dev.baton.client.event.ConnectionStateListener;
+import dev.baton.client.event.ConnectionStateReason;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
 import dev.baton.client.internal.ClientHooks;
-import dev.baton.data.AddWatchMode;
 import dev.baton.data.ErrorCode;
 import dev.baton.data.Stat;
 import dev.baton.data.WatchEventType;
+import dev.baton.recipes.internal.node.ChildrenSnapshots.Snapshot;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,99 +29,195 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.mockito.MockedStatic;
+import org.mockito.invocation.InvocationOnMock;
 
-class ChildrenCacheTest {
-    private static final Stat STAT = new Stat(1, 1, 0, 0, 0, 0, 0, 0, 0, 1, 1);
+/** Answers the requests of a copy of children one by one. Each test names all requests, in their order. */
+class ChildrenSnapshotsTest {
+    private static final ListenerRegistration REGISTRATION = () -> {};
+
+    private record Request(String text, CompletableFuture<Object> reply) {}
+
+    private final Deque<Request> requests = new ArrayDeque<>();
+    private final List<Snapshot> snapshots = new ArrayList<>();
+    private final List<Duration> pauses = new ArrayList<>();
+    private final BatonClient client = mock(BatonClient.class, this::call);
+    private ConnectionState state = ConnectionState.CONNECTED;
+    private MockedStatic<ClientHooks> hooks;
+    private ConnectionStateListener states;
+    private Watcher watcher;
+    private Runnable afterPause;
+
+    @BeforeEach
+    void replaceHooks() {
+        hooks = mockStatic(ClientHooks.class, call -> {
+            switch (call.getMethod().getName()) {
+                case "onEventLoop" -> {
+                    return client;
+                }
+                case "addListener" -> states = call.getArgument(1);
+                default -> {
+                    afterPause = call.getArgument(1);
+                    pauses.add(call.getArgument(2));
+                }
+            }
+            return REGISTRATION;
+        });
+    }
+
+    @AfterEach
+    void noRequestIsLeft() {
+        hooks.close();
+        assertThat(requests).isEmpty();
+    }
+
+    private Object call(InvocationOnMock call) {
+        String name = call.getMethod().getName();
+        if (!name.endsWith("Async")) {
+            return name.equals("state") ? state : (Object) 0L;
+        }
+        if (name.equals("addWatchAsync")) {
+            watcher = call.getArgument(2);
+        }
+        requests.add(new Request(name.replace("Async", " ") + call.getArgument(0), new CompletableFuture<>()));
+        return requests.getLast().reply();
+    }
+
+    private void reply(String request, Object value) {
+        Request next = requests.remove();
+        assertThat(next.text()).isEqualTo(request);
+        if (value instanceof ErrorCode code) {
+            next.reply().completeExceptionally(ServerErrorException.of(code, new ErrorContext("get", "/a", 0)));
+        } else {
+            next.reply().complete(value);
+        }
+    }
+
+    private ChildrenSnapshots start(boolean withData, String... names) {
+        ChildrenSnapshots children = ChildrenSnapshots.start(client, "/a", withData, snapshots::add);
+        reply("addWatch /a", REGISTRATION);
+        listed(names);
+        return children;
+    }
+
+    private void listed(String... names) {
+        reply("getChildren /a", new NodeChildren(List.of(names), node(1).stat()));
+    }
+
+    private static NodeData node(int zxid) {
+        return new NodeData(new byte[] {(byte) zxid}, new Stat(zxid, zxid, 0, 0, 0, 0, 0, 0, 1, 0, zxid));
+    }
+
+    private void event(WatchEventType type, String path, long zxid) {
+        watcher.onEvent(new WatchedEvent(type, path, zxid));
+    }
+
+    private void change(ConnectionState next, long before, long after) {
+        ConnectionState previous = state;
+        state = next;
+        states.onStateChange(
+                new ConnectionStateChange(previous, next, ConnectionStateReason.CLOSED_BY_OWNER, "", before, after));
+    }
+
+    private Snapshot last() {
+        return snapshots.get(snapshots.size() - 1);
+    }
+
+    private List<Set<String>> names() {
+        return snapshots.stream().<Set<String>>map(one -> one.entries().keySet()).toList();
+    }
 
     @Test
-    void aCacheWithoutDataReadsNoChild() {
-        AtomicReference<Watcher> watcher = new AtomicReference<>();
-        BatonClient client = mock(BatonClient.class);
-        when(ClientHooks.onEventLoop(client)).thenReturn(client);
-        when(client.state()).thenReturn(ConnectionState.CONNECTED);
-        when(client.sessionId()).thenReturn(1L);
-        when(ClientHooks.addListener(client, any())).thenReturn(() -> {});
-        when(client.addWatchAsync(any(), any(AddWatchMode.class), any())).thenAnswer(call -> {
-            watcher.set(call.getArgument(2));
-            ListenerRegistration registration = () -> {};
-            return CompletableFuture.completedFuture(registration);
-        });
-        when(client.getChildrenAsync("/a"))
-                .thenReturn(CompletableFuture.completedFuture(new NodeChildren(List.of("b", "c"), STAT)));
-        when(client.existsAsync("/a/c")).thenReturn(CompletableFuture.completedFuture(Optional.empty()));
-        List<Set<String>> received = new ArrayList<>();
-        try (ChildrenCache children = ChildrenCache.startWithoutData(
-                client, "/a", snapshot -> received.add(snapshot.entries().keySet()))) {
-            assertThat(children.ready()).isCompleted();
-            watcher.get().onEvent(new WatchedEvent(WatchEventType.NODE_CREATED, "/a/d", 2));
-            watcher.get().onEvent(new WatchedEvent(WatchEventType.NODE_DATA_CHANGED, "/a/b", 3));
-            watcher.get().onEvent(new WatchedEvent(WatchEventType.NODE_DELETED, "/a/c", 4));
-        }
-        assertThat(received).containsExactly(Set.of("b", "c"), Set.of("b", "c", "d"), Set.of("b", "d"));
-        verify(client, never()).getDataAsync(any());
+    void aCopyWithoutDataReadsNoChild() {
+        assertThat(start(false, "b", "c").ready()).isCompleted();
+        event(WatchEventType.NODE_CREATED, "/a/d", 2);
+        event(WatchEventType.NODE_DATA_CHANGED, "/a/b", 3);
+        event(WatchEventType.NODE_CREATED, "/a/b/deeper", 4);
+        event(WatchEventType.NODE_DELETED, "/a/c", 5);
+        reply("exists /a/c", Optional.empty());
+        assertThat(names()).containsExactly(Set.of("b", "c"), Set.of("b", "c", "d"), Set.of("b", "d"));
     }
 
     /** The request for the names succeeds each time, but that must not reset the pause. */
     @Test
-    void aThrottledCacheMakesGrowingPauses() {
-        AtomicInteger reads = new AtomicInteger();
-        ListenerRegistration registration = () -> {};
-        BatonClient client = mock(BatonClient.class);
-        when(ClientHooks.onEventLoop(client)).thenReturn(client);
-        when(client.state()).thenReturn(ConnectionState.CONNECTED);
-        when(client.sessionId()).thenReturn(1L);
-        when(ClientHooks.addListener(client, any())).thenReturn(registration);
-        when(client.addWatchAsync(any(), any(AddWatchMode.class), any()))
-                .thenReturn(CompletableFuture.completedFuture(registration));
-        when(client.getChildrenAsync("/a"))
-                .thenReturn(CompletableFuture.completedFuture(new NodeChildren(List.of("b"), STAT)));
-        when(client.getDataAsync("/a/b")).thenAnswer(call -> {
-            reads.incrementAndGet();
-            return CompletableFuture.failedFuture(
-                    ServerErrorException.of(ErrorCode.THROTTLED_OP, new ErrorContext("get", "/a/b", 0)));
-        });
-        long startNanos = System.nanoTime();
-        try (ChildrenCache children = ChildrenCache.start(client, "/a", snapshot -> {})) {
-            await().atMost(Duration.ofSeconds(30)).until(() -> reads.get() >= 8);
-            assertThat(children.ready()).isNotDone();
+    void aThrottledCopyMakesGrowingPauses() {
+        ChildrenSnapshots children = start(true, "b");
+        for (int i = 0; i < 7; i++) {
+            reply("getData /a/b", ErrorCode.THROTTLED_OP);
+            afterPause.run();
+            listed("b");
         }
-        // seven pauses, each at least half of its full length, which doubles from 20 ms on
-        assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofMillis(1_200));
+        assertThat(children.ready()).isNotDone();
+        // each pause has at least half of its full length, which doubles from 20 ms on
+        assertThat(pauses.stream().reduce(Duration.ZERO, Duration::plus)).isGreaterThan(Duration.ofMillis(1_200));
+        reply("getData /a/b", node(1));
+        assertThat(children.ready()).isCompleted();
     }
 
     /** The znode is deleted and created again in one transaction, as when another client registers the same instance. */
     @Test
     void aChildThatIsReplacedIsNeverMissing() {
-        AtomicReference<Watcher> watcher = new AtomicReference<>();
-        Deque<CompletableFuture<NodeData>> replies = new ArrayDeque<>();
-        BatonClient client = mock(BatonClient.class);
-        when(ClientHooks.onEventLoop(client)).thenReturn(client);
-        when(client.state()).thenReturn(ConnectionState.CONNECTED);
-        when(client.sessionId()).thenReturn(1L);
-        when(ClientHooks.addListener(client, any())).thenReturn(() -> {});
-        when(client.addWatchAsync(any(), any(AddWatchMode.class), any())).thenAnswer(call -> {
-            watcher.set(call.getArgument(2));
-            ListenerRegistration registration = () -> {};
-            return CompletableFuture.completedFuture(registration);
-        });
-        when(client.getChildrenAsync("/a"))
-                .thenReturn(CompletableFuture.completedFuture(new NodeChildren(List.of("b"), STAT)));
-        when(client.getDataAsync("/a/b")).thenAnswer(call -> {
-            replies.add(new CompletableFuture<>());
-            return replies.getLast();
-        });
-        List<Set<String>> received = new ArrayList<>();
-        try (ChildrenCache children = ChildrenCache.start(
-                client, "/a", snapshot -> received.add(snapshot.entries().keySet()))) {
-            replies.remove().complete(new NodeData(new byte[] {1}, STAT));
-            watcher.get().onEvent(new WatchedEvent(WatchEventType.NODE_DELETED, "/a/b", 2));
-            watcher.get().onEvent(new WatchedEvent(WatchEventType.NODE_CREATED, "/a/b", 2));
-            replies.remove().complete(new NodeData(new byte[] {2}, STAT));
-            assertThat(children.snapshot().entries().get("b").data()).containsExactly(2);
-        }
-        assertThat(received).isNotEmpty().allMatch(names -> names.equals(Set.of("b")));
+        start(true, "b");
+        reply("getData /a/b", node(1));
+        event(WatchEventType.NODE_DELETED, "/a/b", 2);
+        event(WatchEventType.NODE_CREATED, "/a/b", 2);
+        reply("getData /a/b", node(2));
+        assertThat(last().entries().get("b").data()).containsExactly(2);
+
+        event(WatchEventType.NODE_DELETED, "/a/b", 3);
+        change(ConnectionState.SUSPENDED, 1, 1);
+        assertThat(last().current()).isFalse();
+        change(ConnectionState.CONNECTED, 1, 1);
+        reply("getData /a/b", node(3));
+        listed("b");
+        reply("getData /a/b", node(3));
+        assertThat(last().entries().get("b").data()).containsExactly(3);
+        assertThat(names()).allMatch(names -> names.equals(Set.of("b")));
+    }
+
+    @Test
+    void aChildThatChangesRightBeforeItsDeletionHasDeparted() {
+        start(true, "b", "c");
+        reply("getData /a/b", node(1));
+        reply("getData /a/c", node(2));
+        event(WatchEventType.NODE_DATA_CHANGED, "/a/b", 3);
+        event(WatchEventType.NODE_DELETED, "/a/b", 4);
+        event(WatchEventType.NODE_DELETED, "/a/c", 5);
+        reply("getData /a/b", ErrorCode.NO_NODE);
+        reply("getData /a/c", ErrorCode.NO_NODE);
+        assertThat(names()).containsExactly(Set.of("b", "c"), Set.of());
+        assertThat(last().departed()).containsExactly("b");
+    }
+
+    /** A local session can begin on a member that lacks what the copy has seen. */
+    @Test
+    void aNewSessionNeitherWatchesNorReadsBeforeASync() {
+        start(false, "b");
+        change(ConnectionState.LOST, 1, 0);
+        change(ConnectionState.CONNECTED, 0, 2);
+        reply("sync /a", ErrorCode.THROTTLED_OP);
+        afterPause.run();
+        assertThat(requests).hasSize(1);
+        reply("sync /a", null);
+        reply("addWatch /a", REGISTRATION);
+        listed("b", "c");
+        assertThat(last().current()).isTrue();
+        assertThat(last().entries()).containsOnlyKeys("b", "c");
+    }
+
+    @Test
+    void anUnreadableChildIsLeftOutButAnUnreadableListIsNotEmpty() {
+        ChildrenSnapshots children = ChildrenSnapshots.start(client, "/a", true, snapshots::add);
+        reply("addWatch /a", REGISTRATION);
+        reply("getChildren /a", ErrorCode.NO_AUTH);
+        assertThat(children.ready()).isNotDone();
+        afterPause.run();
+        listed("b", "c");
+        reply("getData /a/b", ErrorCode.NO_AUTH);
+        reply("getData /a/c", node(1));
+        assertThat(names()).containsExactly(Set.of("c"));
     }
 }

@@ -7,7 +7,6 @@ import dev.baton.recipes.internal.node.NodeWorld.Op;
 import dev.baton.recipes.internal.statemachine.EphemeralNodeMachine;
 import dev.baton.recipes.internal.statemachine.NodeCommands;
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
-import dev.baton.recipes.internal.statemachine.NodeEvents;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class EphemeralNodeSimTest {
     private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
 
-    private static Function<NodeCommands, NodeEvents> machine(String data, boolean takesOver, boolean brief) {
+    private static Function<NodeCommands, EphemeralNodeMachine> machine(String data, boolean takesOver, boolean brief) {
         return commands -> new EphemeralNodeMachine(commands, NodeWorld.PATH, bytes(data), takesOver, brief);
     }
 

@@ -1,12 +1,11 @@
 package dev.baton.recipes.internal.node;
 
+import dev.baton.recipes.internal.statemachine.EphemeralNodeMachine;
 import dev.baton.recipes.internal.statemachine.NodeCommands;
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
-import dev.baton.recipes.internal.statemachine.NodeEvents;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.internal.statemachine.SessionEvents;
-import dev.baton.recipes.internal.statemachine.TtlNodeMachine;
 import dev.baton.wire.path.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -124,7 +123,7 @@ final class NodeWorld {
     }
 
     /** Adds a client with a machine that keeps the node. */
-    Side add(Function<NodeCommands, NodeEvents> machine) {
+    Side add(Function<NodeCommands, EphemeralNodeMachine> machine) {
         Side side = connect();
         side.machine = machine.apply(side);
         side.events = side.machine;
@@ -345,7 +344,7 @@ final class NodeWorld {
 
     final class Side implements NodeCommands {
         final int index;
-        NodeEvents machine;
+        EphemeralNodeMachine machine;
         SessionEvents events;
         Runnable watcher = () -> {};
         final Deque<Request> requests = new ArrayDeque<>();
@@ -399,10 +398,6 @@ final class NodeWorld {
             tell("stops", () -> machine.stop(finalData));
         }
 
-        void refresh() {
-            tell("refreshes", machine::changed);
-        }
-
         private void duplicateEvent() {
             if (watches()) {
                 tell("changed again", watcher);
@@ -421,7 +416,7 @@ final class NodeWorld {
             attempts.add(attempt);
         }
 
-        private void send(int ticket, Op op, String path, byte[] data, int version, String other) {
+        private void send(int ticket, Op op, String path, byte[] data, int version) {
             BiConsumer<String, NodeSnapshot> done = (whole, node) -> {
                 switch (op) {
                     case WATCH -> machine.watching(ticket);
@@ -429,28 +424,28 @@ final class NodeWorld {
                     default -> machine.done(ticket, node);
                 }
             };
-            send(new Request(op, path, data, version, other, done, failure -> machine.failed(ticket, failure)));
+            send(new Request(op, path, data, version, null, done, failure -> machine.failed(ticket, failure)));
         }
 
         @Override
         public void watch(int ticket, String path) {
             watcher = machine::changed;
-            send(ticket, Op.WATCH, path, bytes(""), -1, null);
+            send(ticket, Op.WATCH, path, bytes(""), -1);
         }
 
         @Override
         public void read(int ticket, String path, boolean sync) {
-            send(ticket, sync ? Op.SYNC_AND_READ : Op.READ, path, bytes(""), -1, null);
+            send(ticket, sync ? Op.SYNC_AND_READ : Op.READ, path, bytes(""), -1);
         }
 
         @Override
         public void list(int ticket, String path, boolean sync) {
-            send(ticket, Op.LIST, path, bytes(""), -1, null);
+            send(ticket, Op.LIST, path, bytes(""), -1);
         }
 
         @Override
         public void create(int ticket, String path, byte[] data) {
-            send(ticket, Op.CREATE, path, data, -1, null);
+            send(ticket, Op.CREATE, path, data, -1);
         }
 
         @Override
@@ -464,23 +459,18 @@ final class NodeWorld {
         }
 
         @Override
-        public void createWithTtl(int ticket, String path, byte[] data, long ttlMillis, String child) {
-            send(ticket, Op.CREATE_WITH_TTL, path, data, -1, child);
-        }
-
-        @Override
         public void write(int ticket, String path, byte[] data, int version) {
-            send(ticket, Op.WRITE, path, data, version, null);
+            send(ticket, Op.WRITE, path, data, version);
         }
 
         @Override
         public void delete(int ticket, String path, int version) {
-            send(ticket, Op.DELETE, path, bytes(""), version, null);
+            send(ticket, Op.DELETE, path, bytes(""), version);
         }
 
         @Override
         public void replace(int ticket, String path, byte[] data, int version) {
-            send(ticket, Op.REPLACE, path, data, version, null);
+            send(ticket, Op.REPLACE, path, data, version);
         }
 
         @Override
@@ -502,7 +492,7 @@ final class NodeWorld {
         public void present(NodeSnapshot snapshot) {
             report(snapshot);
             require(
-                    snapshot.owner() == session || machine instanceof TtlNodeMachine,
+                    snapshot.owner() == session,
                     "present by another session's node");
             present = true;
         }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.recipes.internal.statemachine.EphemeralNodeMachine;
 import dev.baton.recipes.internal.statemachine.NodeCommands;
-import dev.baton.recipes.internal.statemachine.NodeEvents;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.util.UUID;
 import java.util.function.Function;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class SequentialNodeSimTest {
     private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
 
-    private static Function<NodeCommands, NodeEvents> presence(NodeWorld world, String data) {
+    private static Function<NodeCommands, EphemeralNodeMachine> presence(NodeWorld world, String data) {
         UUID id = new UUID(world.random().nextLong(), world.random().nextLong());
         return commands -> EphemeralNodeMachine.sequential(commands, NodeWorld.PATH + "/name", bytes(data), id);
     }

@@ -8,6 +8,9 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.CreateResult;
 import dev.baton.client.NodeChildren;
 import dev.baton.client.NodeData;
+import dev.baton.client.OpResult;
+import dev.baton.client.Transaction;
+import dev.baton.client.TransactionResult;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.error.OverloadedException;
@@ -27,6 +30,8 @@ import dev.baton.recipes.internal.node.NodeWorld.Op;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.internal.statemachine.SessionEvents;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.function.Function;
@@ -127,7 +132,7 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
             side.tell("times out", () -> act(timeout));
         }
 
-        private void act(Runnable event) {
+        void act(Runnable event) {
             acting = this;
             event.run();
         }
@@ -153,11 +158,14 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
                 case "createAsync" ->
                     send(
                             Op.CREATE_PERSISTENT,
+                            call.getArgument(0),
+                            null,
                             call.getArgument(1),
                             -1,
                             node -> new CreateResult(NodeWorld.PATH, statOf(node)));
                 case "setDataAsync" ->
-                    send(Op.WRITE, call.getArgument(1), call.<Integer>getArgument(2), SimulatedClients::statOf);
+                    send(Op.WRITE, call.getArgument(0), null, call.getArgument(1), call.<Integer>getArgument(2), SimulatedClients::statOf);
+                case "transaction" -> creationWithChild();
                 case "addWatchAsync" -> {
                     Watcher watcher = call.getArgument(2);
                     side.watcher = () -> act(() ->
@@ -171,15 +179,39 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
             };
         }
 
+        /** Returns a transaction that creates the node, and then one child. */
+        private Transaction creationWithChild() {
+            List<Object[]> creations = new ArrayList<>();
+            return mock(Transaction.class, withSettings().stubOnly().defaultAnswer(call -> {
+                if (call.getMethod().getName().equals("create")) {
+                    creations.add(call.getArguments());
+                    return call.getMock();
+                }
+                return send(
+                        Op.CREATE_WITH_TTL,
+                        NodeWorld.PATH,
+                        (String) creations.get(1)[0],
+                        (byte[]) creations.get(0)[1],
+                        -1,
+                        node -> new TransactionResult(
+                                List.of(new OpResult.Create(new CreateResult(NodeWorld.PATH, statOf(node)))), 0));
+            }));
+        }
+
         private CompletableFuture<Object> send(Op op, byte[] data, int version, Function<NodeSnapshot, Object> reply) {
+            return send(op, NodeWorld.PATH, null, data, version, reply);
+        }
+
+        private CompletableFuture<Object> send(
+                Op op, String target, String child, byte[] data, int version, Function<NodeSnapshot, Object> reply) {
             syncSent = false;
             CompletableFuture<Object> future = new CompletableFuture<>();
             side.send(new NodeWorld.Request(
                     op,
-                    NodeWorld.PATH,
+                    target,
                     data == null ? new byte[0] : data,
                     version,
-                    null,
+                    child,
                     (path, node) -> act(() -> {
                         if (node.exists() || op == Op.WATCH) {
                             future.complete(reply.apply(node));

@@ -2,32 +2,68 @@ package dev.baton.recipes.internal.node;
 
 import static dev.baton.recipes.internal.node.NodeWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.baton.client.error.NoAuthException;
 import dev.baton.recipes.internal.node.NodeWorld.Op;
 import dev.baton.recipes.internal.statemachine.NodeCommands;
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
-import dev.baton.recipes.internal.statemachine.NodeEvents;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
-import dev.baton.recipes.internal.statemachine.TtlNodeMachine;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** {@link TtlNodeMachine} with all faults of {@link NodeWorld}. */
+/** {@link TtlNode} with all faults of {@link NodeWorld}. */
 class TtlNodeSimTest {
     private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
 
-    private static Function<NodeCommands, NodeEvents> upkeep(String data) {
-        return commands -> new TtlNodeMachine(commands, NodeWorld.PATH, bytes(data), 1_000);
+    @RegisterExtension
+    final SimulatedClients clients = new SimulatedClients();
+
+    /** A client that keeps the znode. Its side records the reports: the czxid of a present znode, or an absence. */
+    private final class Keeper implements MaintainedNode.Listener {
+        final SimulatedClients.Started<TtlNode> started;
+        final NodeWorld.Side side;
+
+        Keeper(NodeWorld world, String data) {
+            started = clients.start(
+                    world, client -> new TtlNode(client, NodeWorld.PATH, bytes(data), Duration.ofSeconds(1), this));
+            side = started.side();
+            started.result().start();
+        }
+
+        CompletableFuture<Void> setData(String data) {
+            started.client().act(() -> {});
+            return started.result().updateAsync(bytes(data));
+        }
+
+        void refresh() {
+            started.client().timeOut();
+        }
+
+        @Override
+        public void present(long czxid) {
+            side.present = true;
+            side.reports.add(czxid);
+        }
+
+        @Override
+        public void absent(Absence reason) {
+            side.present = false;
+            side.reports.add(reason);
+        }
     }
 
     /** The test deletes both znodes, as after their time to live, or only the child. */
     @Test
-    void theZnodeExistsWhileTheMachineRuns() {
+    void theZnodeExistsWhileTheClientKeepsIt() {
         for (long seed = 0; seed < SEEDS; seed++) {
             NodeWorld world = new NodeWorld(seed);
-            NodeWorld.Side side = world.add(upkeep("a"));
+            Keeper keeper = new Keeper(world, "a");
             world.shake(world.random().nextInt(60));
-            side.setData("b");
+            var unused = keeper.setData("b");
             world.shake(world.random().nextInt(60));
             if (world.random().nextInt(3) > 0) {
                 world.foreignDeleteBelow();
@@ -36,9 +72,9 @@ class TtlNodeSimTest {
                 world.foreignDelete();
             }
             world.shake(world.random().nextInt(20));
-            side.refresh();
+            keeper.refresh();
             world.settle();
-            world.require(side.present, "not present at the end, seed " + seed);
+            world.require(keeper.side.present, "not present at the end, seed " + seed);
             world.require(NodeWorld.holds(world.node, "b"), "not as wished, seed " + seed);
             world.require(world.node.owner() == 0, "a session owns it, seed " + seed);
             world.require(world.below.containsKey("touch"), "nothing that keeps it, seed " + seed);
@@ -49,31 +85,31 @@ class TtlNodeSimTest {
     @Test
     void aRefreshWritesOnlyTheChild() {
         NodeWorld world = new NodeWorld(1);
-        NodeWorld.Side side = world.add(upkeep("a"));
+        Keeper keeper = new Keeper(world, "a");
         world.settle();
         NodeSnapshot before = world.node;
         for (int refresh = 1; refresh <= 5; refresh++) {
             int version = world.below.get("touch").version();
-            side.refresh();
+            keeper.refresh();
             world.settle();
             assertThat(world.below.get("touch").version()).isEqualTo(version + 1);
         }
         assertThat(world.node).isEqualTo(before);
-        assertThat(side.reports).hasSize(1);
+        assertThat(keeper.side.reports).hasSize(1);
     }
 
-    /** The znode has the data of the last writer, and both machines stop writing. */
+    /** The znode has the data of the last writer, and both clients stop writing. */
     @Test
-    void twoMachinesWithOneZnodeDoNotOverwriteEachOtherForEver() {
+    void twoClientsWithOneZnodeDoNotOverwriteEachOtherForEver() {
         for (long seed = 0; seed < SEEDS; seed++) {
             NodeWorld world = new NodeWorld(seed);
-            NodeWorld.Side first = world.add(upkeep("first"));
+            Keeper first = new Keeper(world, "first");
             world.shake(world.random().nextInt(30));
-            NodeWorld.Side second = world.add(upkeep("second"));
+            Keeper second = new Keeper(world, "second");
             world.shake(world.random().nextInt(60));
             world.settle();
-            world.require(first.present && second.present, "not both, seed " + seed);
-            first.setData("third");
+            world.require(first.side.present && second.side.present, "not both, seed " + seed);
+            var unused = first.setData("third");
             world.settle();
             world.require(NodeWorld.holds(world.node, "third"), "not as wished last, seed " + seed);
         }
@@ -83,91 +119,92 @@ class TtlNodeSimTest {
     void afterAStopTheZnodeStaysUntilItsTimeIsOver() {
         for (long seed = 0; seed < SEEDS; seed++) {
             NodeWorld world = new NodeWorld(seed);
-            NodeWorld.Side side = world.add(upkeep("a"));
+            Keeper keeper = new Keeper(world, "a");
             world.shake(world.random().nextInt(40));
             world.settle();
-            side.stop(null);
-            world.require(side.finished, "does not finish, seed " + seed);
+            keeper.started.client().act(() -> {});
+            world.require(keeper.started.result().closeAsync().isDone(), "does not close, seed " + seed);
+            world.require(keeper.side.finished, "does not finish, seed " + seed);
             world.settle();
             world.require(NodeWorld.holds(world.node, "a"), "gone, seed " + seed);
         }
     }
 
     /**
-     * The znode keeps its data. If there never was one, the machine reports the refusal and tries less and less often.
+     * The znode keeps its data. If there never was one, the client reports the refusal and tries less and less often.
      */
     @Test
     void aRefusalIsReported() {
         NodeWorld world = new NodeWorld(1);
         world.declined = request -> request.op() == Op.CREATE_WITH_TTL;
-        NodeWorld.Side side = world.add(upkeep("a"));
+        Keeper keeper = new Keeper(world, "a");
         for (int i = 0; i < 200; i++) {
-            side.progress();
+            keeper.side.progress();
         }
-        assertThat(side.attempts).hasSizeGreaterThan(10).isSorted().doesNotHaveDuplicates();
-        assertThat(side.reports).hasSize(2).endsWith(Absence.REFUSED);
+        assertThat(keeper.side.attempts).hasSizeGreaterThan(10).isSorted().doesNotHaveDuplicates();
+        assertThat(keeper.side.reports).containsExactly(Absence.REFUSED);
+        assertThat(keeper.started.result().established()).isCompletedExceptionally();
         world.declined = request -> request.op() == Op.WRITE && request.data().length > 3;
         world.settle();
-        assertThat(side.present).isTrue();
-        side.reports.clear();
-        side.setData("too much");
+        assertThat(keeper.side.present).isTrue();
+        CompletableFuture<Void> update = keeper.setData("too much");
         world.settle();
-        assertThat(side.reports).contains(NodeWorld.DECLINED);
+        assertThatThrownBy(() -> update.getNow(null)).hasCauseInstanceOf(NoAuthException.class);
         assertThat(NodeWorld.holds(world.node, "a")).isTrue();
-        assertThat(side.present).isTrue();
+        assertThat(keeper.side.present).isTrue();
     }
 
-    /** The machine finds the wanted data, so it knows them although it has not written them. */
+    /** The client finds the wanted data, so it knows them although it has not written them. */
     @Test
     void aRefusalDoesNotLoseAnExistingZnode() {
         NodeWorld world = new NodeWorld(1);
         world.foreignWrite(bytes("a"));
         world.declined = request -> request.data().length > 3;
-        NodeWorld.Side side = world.add(upkeep("a"));
+        Keeper keeper = new Keeper(world, "a");
         world.settle();
-        side.setData("too much");
+        CompletableFuture<Void> update = keeper.setData("too much");
         world.settle();
-        assertThat(side.reports).contains(NodeWorld.DECLINED);
-        assertThat(side.present).isTrue();
+        assertThatThrownBy(() -> update.getNow(null)).hasCauseInstanceOf(NoAuthException.class);
+        assertThat(keeper.side.present).isTrue();
 
         world.foreignDelete();
-        side.setData("too much again");
+        var unused = keeper.setData("too much again");
         world.settle();
         assertThat(NodeWorld.holds(world.node, "a")).isTrue();
-        assertThat(side.present).isTrue();
+        assertThat(keeper.side.present).isTrue();
     }
 
     @Test
-    void aZnodeThatAnotherMachineHasCreatedAgainIsReported() {
+    void aZnodeThatAnotherClientHasCreatedAgainIsReported() {
         NodeWorld world = new NodeWorld(1);
-        NodeWorld.Side side = world.add(upkeep("a"));
+        Keeper keeper = new Keeper(world, "a");
         world.settle();
         world.node = NodeSnapshot.MISSING; // before this one looks
         world.foreignWrite(bytes("a"));
-        side.refresh();
+        keeper.refresh();
         world.settle();
-        assertThat(side.reports).endsWith(world.node).hasSize(2);
+        assertThat(keeper.side.reports).endsWith(world.node.czxid()).hasSize(2);
     }
 
-    /** The machine reports an update when the znode has it, even if other clients write before the round ends. */
+    /** The client reports an update when the znode has it, even if other clients write before the round ends. */
     @Test
     void eachUpdateIsReportedEvenIfOthersWriteAtOnce() {
         for (long seed = 0; seed < SEEDS; seed++) {
             NodeWorld world = new NodeWorld(seed);
-            NodeWorld.Side side = world.add(upkeep("a"));
+            Keeper keeper = new Keeper(world, "a");
             world.settle();
-            side.setData("b");
+            CompletableFuture<Void> update = keeper.setData("b");
+            boolean had = false;
             for (int i = 0; i < 30; i++) {
                 world.shake(1);
                 if (NodeWorld.holds(world.node, "b")) {
+                    had = true;
                     world.foreignWrite(bytes("x"));
                 }
             }
             world.settle();
-            world.require(
-                    side.reports.stream()
-                            .anyMatch(report -> report instanceof NodeSnapshot there && NodeWorld.holds(there, "b")),
-                    "never told, seed " + seed);
+            world.require(had || NodeWorld.holds(world.node, "b"), "never written, seed " + seed);
+            world.require(update.isDone() && !update.isCompletedExceptionally(), "never told, seed " + seed);
         }
     }
 }
