@@ -6,7 +6,6 @@ import dev.baton.client.NodeData;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.mirror.TreeMirrorDriver;
-import dev.baton.client.mirror.TreeCopy;
 import dev.baton.client.stream.Freshness;
 import dev.baton.client.stream.StreamItem;
 import dev.baton.wire.path.ZnodePath;

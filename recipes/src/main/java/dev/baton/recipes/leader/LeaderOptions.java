@@ -1,7 +1,6 @@
 package dev.baton.recipes.leader;
 
 import dev.baton.recipes.HealthCheck;
-import dev.baton.recipes.internal.contention.HealthChecker;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.lock.LockOwner;
 import java.time.Duration;

@@ -1,22 +1,15 @@
 package dev.baton.recipes.lock;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.error.Applied;
-import dev.baton.client.error.ClientClosedException;
-import dev.baton.client.error.ErrorContext;
-import dev.baton.client.internal.CallbackFuture;
-import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.ContentionDriver;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.HeldNode;
 import dev.baton.recipes.internal.contention.SessionMonitor;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
 import dev.baton.wire.path.ZnodePath;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -6,14 +6,10 @@ import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
-import dev.baton.recipes.LostReason;
-import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.OrderedNotifier;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 
 /** The handle of one member of a {@link CohortLock}. The members share one acquisition. */
 final class CohortHandle extends DerivedHandle {

@@ -1,16 +1,12 @@
 package dev.baton.recipes.lock;
 
 import dev.baton.client.Transaction;
-import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
-import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.OrderedNotifier;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /**
  * The handle of a {@link MultiLock} or of several permits: the handles of the parts, in the order of their acquisition.

@@ -1,26 +1,19 @@
 package dev.baton.recipes.lock;
 
 import dev.baton.client.Transaction;
-import dev.baton.client.error.ErrorContext;
 import dev.baton.client.event.ListenerRegistration;
-import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.HealthCheck;
-import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.HealthChecker;
 import dev.baton.recipes.internal.contention.HeldNode;
-import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
 
 /** The handle of a lock or a permit with one znode. */
 final class NodeHandle implements LockHandle {

@@ -3,7 +3,6 @@ package dev.baton.recipes.internal.node;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.CreateResult;
-import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
