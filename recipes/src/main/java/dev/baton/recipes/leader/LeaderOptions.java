@@ -1,6 +1,7 @@
 package dev.baton.recipes.leader;
 
 import dev.baton.recipes.HealthCheck;
+import dev.baton.recipes.internal.contention.HealthChecker;
 import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.lock.LockOwner;
 import java.time.Duration;
@@ -18,12 +19,7 @@ public final class LeaderOptions {
          */
         SELECTOR("lock-");
 
-        private final Values values;
-
-    /** The values; they change only before the options exist. */
-    private static final class Values {
-        private String label;
-    }
+        private final String label;
 
         Layout(String label) {
             this.label = label;
@@ -37,10 +33,15 @@ public final class LeaderOptions {
     /** The host name and the process id as the id, the layout of Curator's latch, and no health check. */
     public static final LeaderOptions DEFAULT = new LeaderOptions(new Values());
 
-    private final String id;
-    private final Layout layout;
-    private final @Nullable HealthCheck health;
-    private final @Nullable Duration revocationGrace;
+    private final Values values;
+
+    /** The values; they change only before the options exist. */
+    private static final class Values {
+        private String id = "";
+        private Layout layout = Layout.LATCH;
+        private @Nullable HealthCheck health;
+        private @Nullable Duration revocationGrace;
+    }
 
     private LeaderOptions(Values values) {
 
@@ -49,7 +50,10 @@ public final class LeaderOptions {
 
     private LeaderOptions with(Consumer<Values> change) {
         Values copy = new Values();
-        copy.label = values.label;
+        copy.id = values.id;
+        copy.layout = values.layout;
+        copy.health = values.health;
+        copy.revocationGrace = values.revocationGrace;
         change.accept(copy);
         return new LeaderOptions(copy);
     }
@@ -60,7 +64,7 @@ public final class LeaderOptions {
      * @param id names this participant for {@link Participant#id()}, for example the name of the pod
      */
     public static LeaderOptions of(String id) {
-        return DEFAULT.with(v -> v.label = id);
+        return DEFAULT.with(v -> v.id = id);
     }
 
     /**
@@ -68,7 +72,7 @@ public final class LeaderOptions {
      * layout.
      */
     public LeaderOptions withLayout(Layout newLayout) {
-        return with(v -> v.label = id);
+        return with(v -> v.layout = newLayout);
     }
 
     /**
@@ -77,7 +81,7 @@ public final class LeaderOptions {
      * @param check from {@link HealthCheck#polling}
      */
     public LeaderOptions withHealthCheck(HealthCheck check) {
-        return with(v -> v.label = id);
+        return with(v -> v.health = HealthChecker.requirePolling(check));
     }
 
     /**
@@ -88,28 +92,28 @@ public final class LeaderOptions {
      */
     public LeaderOptions withRevocationGrace(Duration newGrace) {
         RecipeUtils.positiveOrNull("revocationGrace", newGrace);
-        return with(v -> v.label = id);
+        return with(v -> v.revocationGrace = newGrace);
     }
 
     String id() {
-        if (!id.isEmpty()) {
-            return id;
+        if (!values.id.isEmpty()) {
+            return values.id;
         }
         LockOwner here = LockOwner.UNNAMED.forCurrentThread();
         return here.host() + ":" + here.pid();
     }
 
     Layout layout() {
-        return layout;
+        return values.layout;
     }
 
     @Nullable
     HealthCheck health() {
-        return health;
+        return values.health;
     }
 
     @Nullable
     Duration revocationGrace() {
-        return revocationGrace;
+        return values.revocationGrace;
     }
 }
