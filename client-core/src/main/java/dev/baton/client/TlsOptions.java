@@ -111,7 +111,8 @@ public final class TlsOptions {
     }
 
     TlsEngines engines() {
-        Supplier<SSLContext> source = values.contexts == null ? new FileContexts(values.key, values.trust) : values.contexts;
+        Supplier<SSLContext> source =
+                values.contexts == null ? new FileContexts(values.key, values.trust) : values.contexts;
         return new TlsEngines(source, values.hostNameVerified, values.protocols, values.ciphers);
     }
 
@@ -120,15 +121,16 @@ public final class TlsOptions {
             throw new IllegalArgumentException("key material comes from the supplied SSLContext; give it there");
         }
         return with(v -> {
-v.key = newKey;
-v.trust = newTrust;
-});
+            v.key = newKey;
+            v.trust = newTrust;
+        });
     }
 
     /** Leaves passwords out. */
     @Override
     public String toString() {
-        return "TlsOptions[" + (values.contexts == null ? "key=" + values.key + ", trust=" + values.trust : "own SSLContext")
+        return "TlsOptions["
+                + (values.contexts == null ? "key=" + values.key + ", trust=" + values.trust : "own SSLContext")
                 + ", hostNameVerified=" + values.hostNameVerified + "]";
     }
 }

@@ -228,7 +228,8 @@ class ApiConventionsTest {
                     .filter(field -> !Modifier.isStatic(field.getModifiers()))
                     .map(field -> field.getType().getSimpleName())
                     .toList();
-            if (Arrays.stream(type.getMethods()).anyMatch(method -> method.getName().startsWith("with"))
+            if (Arrays.stream(type.getMethods())
+                            .anyMatch(method -> method.getName().startsWith("with"))
                     && !fields.equals(List.of("Values"))) {
                 wrong.add(type + " must keep its values in one private Values");
             }

@@ -140,8 +140,8 @@ record PackageMap(String root) {
 
     /** Returns the packages that the client's module exports to the recipes: the API and the hooks. */
     String[] clientForRecipes() {
-        return all(
-                List.of("client", "client.error", "client.event", "client.cache", "client.stream", "client.internal.."));
+        return all(List.of(
+                "client", "client.error", "client.event", "client.cache", "client.stream", "client.internal.."));
     }
 
     /** Returns the package with the server's hooks for tests. */

@@ -12,7 +12,9 @@ public final class OutlierOptions {
     public static final OutlierOptions DEFAULT = new OutlierOptions(new Values());
 
     /** Ejects no instance. */
-    public static final OutlierOptions OFF = DEFAULT.withConsecutiveFailures(0).withEjectionTime(Duration.ZERO, Duration.ZERO).withMaxEjectedFraction(0);
+    public static final OutlierOptions OFF = DEFAULT.withConsecutiveFailures(0)
+            .withEjectionTime(Duration.ZERO, Duration.ZERO)
+            .withMaxEjectedFraction(0);
 
     private final Values values;
 
@@ -30,11 +32,12 @@ public final class OutlierOptions {
                     "consecutiveFailures is " + values.consecutiveFailures + "; it must not be negative");
         }
         if (values.baseEjectionTime.isNegative() || values.ejectionTimeMax.compareTo(values.baseEjectionTime) < 0) {
-            throw new IllegalArgumentException("the ejection time is " + values.baseEjectionTime + " to " + values.ejectionTimeMax
-                    + "; it must not be negative, and the second value must not be smaller");
+            throw new IllegalArgumentException("the ejection time is " + values.baseEjectionTime + " to "
+                    + values.ejectionTimeMax + "; it must not be negative, and the second value must not be smaller");
         }
         if (!(values.maxEjectedFraction >= 0 && values.maxEjectedFraction <= 1)) {
-            throw new IllegalArgumentException("maxEjectedFraction is " + values.maxEjectedFraction + "; it must be 0 to 1");
+            throw new IllegalArgumentException(
+                    "maxEjectedFraction is " + values.maxEjectedFraction + "; it must be 0 to 1");
         }
         this.values = values;
     }
@@ -65,9 +68,9 @@ public final class OutlierOptions {
      */
     OutlierOptions withEjectionTime(Duration base, Duration max) {
         return with(v -> {
-v.baseEjectionTime = base;
-v.ejectionTimeMax = max;
-});
+            v.baseEjectionTime = base;
+            v.ejectionTimeMax = max;
+        });
     }
 
     /**

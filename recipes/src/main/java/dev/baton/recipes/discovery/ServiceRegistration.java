@@ -63,8 +63,7 @@ public final class ServiceRegistration implements AutoCloseable {
         this.node = instance.type() == ServiceType.DYNAMIC_SEQUENTIAL
                 ? EphemeralNode.sequential(client, path, json, new NodeListener())
                         .start()
-                : EphemeralNode.of(client, path, json, true, new NodeListener())
-                        .start();
+                : EphemeralNode.of(client, path, json, true, new NodeListener()).start();
     }
 
     /** Completes when other clients can see the instance. Fails if the server refuses it, or the client is closed. */

@@ -81,7 +81,8 @@ public final class ServiceView implements AutoCloseable {
         if (file != null) {
             loadFile(); // here, since the caller needs the instances at once
         }
-        this.children = ChildrenSnapshots.start(client, path, true, snapshot -> serial.execute(() -> onSnapshot(snapshot)));
+        this.children =
+                ChildrenSnapshots.start(client, path, true, snapshot -> serial.execute(() -> onSnapshot(snapshot)));
     }
 
     /** Returns the instances that are known now. */

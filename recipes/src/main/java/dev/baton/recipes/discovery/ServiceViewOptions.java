@@ -28,7 +28,8 @@ public final class ServiceViewOptions {
 
     private ServiceViewOptions(Values values) {
         if (!(values.massExpiryFraction >= 0 && values.massExpiryFraction <= 1)) {
-            throw new IllegalArgumentException("massExpiryFraction is " + values.massExpiryFraction + "; it must be 0 to 1");
+            throw new IllegalArgumentException(
+                    "massExpiryFraction is " + values.massExpiryFraction + "; it must be 0 to 1");
         }
         if (values.suspectTime.isNegative()) {
             throw new IllegalArgumentException("suspectTime is " + values.suspectTime + "; it must not be negative");
@@ -56,10 +57,10 @@ public final class ServiceViewOptions {
      */
     public ServiceViewOptions withMassExpiry(double fraction, Duration window, Duration suspectTime) {
         return with(v -> {
-v.massExpiryFraction = fraction;
-v.massExpiryWindow = Objects.requireNonNull(window, "window");
-v.suspectTime = suspectTime;
-});
+            v.massExpiryFraction = fraction;
+            v.massExpiryWindow = Objects.requireNonNull(window, "window");
+            v.suspectTime = suspectTime;
+        });
     }
 
     /** Removes each instance from the view as soon as it vanishes, however many do. */
@@ -78,7 +79,9 @@ v.suspectTime = suspectTime;
     MassExpiryGuard newGuard() {
         double never = 2;
         return new MassExpiryGuard(
-                values.suspectTime.isZero() ? never : values.massExpiryFraction, values.massExpiryWindow.toNanos(), values.suspectTime.toNanos());
+                values.suspectTime.isZero() ? never : values.massExpiryFraction,
+                values.massExpiryWindow.toNanos(),
+                values.suspectTime.toNanos());
     }
 
     @Nullable

@@ -44,7 +44,8 @@ public final class GroupView implements AutoCloseable {
         this.callbacks = Callbacks.of(client);
         this.immediate = options.quietPeriod().isZero();
         this.debouncer = new Debouncer(RecipeTimer.boundedNanos(options.quietPeriod()));
-        this.children = ChildrenSnapshots.start(client, path, options.readsData(), snapshot -> serial.execute(() -> onSnapshot(snapshot)));
+        this.children = ChildrenSnapshots.start(
+                client, path, options.readsData(), snapshot -> serial.execute(() -> onSnapshot(snapshot)));
     }
 
     /** Returns the members that are known now. */

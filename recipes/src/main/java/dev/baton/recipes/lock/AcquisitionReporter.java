@@ -64,14 +64,12 @@ final class AcquisitionReporter {
         long heldSince = System.nanoTime();
         // first: the handle may be released already
         calls.publish(listener -> listener.onAcquired(path, waited));
-        DerivedHandle.follow(
-                handle,
-                state -> {
-                    if (state == LockState.RELEASED) {
-                        Duration held = since(heldSince);
-                        tell(listener -> listener.onReleased(path, held));
-                    }
-                });
+        DerivedHandle.follow(handle, state -> {
+            if (state == LockState.RELEASED) {
+                Duration held = since(heldSince);
+                tell(listener -> listener.onReleased(path, held));
+            }
+        });
         CallbackFuture.sourceOf(handle.lost()).thenAccept(reason -> {
             Duration held = since(heldSince);
             tell(listener -> listener.onLost(path, held, reason));

@@ -86,9 +86,7 @@ public final class PersistentNode implements AutoCloseable {
     public static PersistentNode on(BatonClient client, String path, byte[] data) {
         byte[] own = data.clone();
         return new PersistentNode(
-                client,
-                RecipeUtils.path(path),
-                listener -> EphemeralNode.of(client, path, own, false, listener));
+                client, RecipeUtils.path(path), listener -> EphemeralNode.of(client, path, own, false, listener));
     }
 
     /**

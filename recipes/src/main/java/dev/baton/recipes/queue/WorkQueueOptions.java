@@ -73,14 +73,15 @@ public final class WorkQueueOptions<T> {
             return queuePath + "-claims";
         }
         if (values.claimPath.equals(queuePath) || values.claimPath.startsWith(queuePath + "/")) {
-            throw new IllegalArgumentException(
-                    "the claim path " + values.claimPath + " is inside of the queue " + queuePath + "; choose another one");
+            throw new IllegalArgumentException("the claim path " + values.claimPath + " is inside of the queue "
+                    + queuePath + "; choose another one");
         }
         return values.claimPath;
     }
 
     @Override
     public String toString() {
-        return "WorkQueueOptions[" + values.order + ", claimPath=" + values.claimPath + ", maxItems=" + values.maxItems + "]";
+        return "WorkQueueOptions[" + values.order + ", claimPath=" + values.claimPath + ", maxItems=" + values.maxItems
+                + "]";
     }
 }

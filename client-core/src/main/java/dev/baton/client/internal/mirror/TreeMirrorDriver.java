@@ -325,7 +325,9 @@ public final class TreeMirrorDriver implements AutoCloseable {
                     case ASK -> pendingReads.addLast((TreeMirrorOutput.Ask) output);
                     case EMIT -> emit(((TreeMirrorOutput.Emit) output).item());
                     case LEVEL -> levelChanged(((TreeMirrorOutput.Level) output).level());
-                    case RETRY -> ClientHooks.runOnEventLoop(client, this::again, Duration.ofNanos(BACKOFF.pauseNanos(++failures)));
+                    case RETRY ->
+                        ClientHooks.runOnEventLoop(
+                                client, this::again, Duration.ofNanos(BACKOFF.pauseNanos(++failures)));
                 }
             }
             stepped();

@@ -72,8 +72,7 @@ public final class ChildrenSnapshots implements AutoCloseable {
      * @param departed names of the children that were deleted since the previous snapshot, after a change that no
      *     snapshot has reported
      */
-    public record Snapshot(
-            NavigableMap<String, Entry> entries, boolean current, Set<String> departed) {}
+    public record Snapshot(NavigableMap<String, Entry> entries, boolean current, Set<String> departed) {}
 
     private ChildrenSnapshots(BatonClient client, String path, boolean withData, Consumer<Snapshot> listener) {
         this.client = client;
@@ -167,7 +166,8 @@ public final class ChildrenSnapshots implements AutoCloseable {
             });
             changed.keySet().removeIf(child -> !mirror.isReading(child));
             changes = 0;
-            return new Snapshot(Collections.unmodifiableNavigableMap(entries), mirror.isSettled(), Set.copyOf(departed));
+            return new Snapshot(
+                    Collections.unmodifiableNavigableMap(entries), mirror.isSettled(), Set.copyOf(departed));
         }
 
         private void publish(Snapshot next) {

@@ -85,8 +85,7 @@ public final class EphemeralNode implements MaintainedNode {
      *
      * @param takesOver as in {@link EphemeralNodeMachine}
      */
-    public static EphemeralNode of(
-            BatonClient client, String path, byte[] data, boolean takesOver, Listener listener) {
+    public static EphemeralNode of(BatonClient client, String path, byte[] data, boolean takesOver, Listener listener) {
         return new EphemeralNode(
                 client, path, data, listener, out -> new EphemeralNodeMachine(out, path, data, takesOver, false));
     }
@@ -264,7 +263,9 @@ public final class EphemeralNode implements MaintainedNode {
         public void watch(int ticket, String target) {
             // The event enters the queue twice. So it cannot overtake a reply that arrived while the request was sent.
             var added = client.addWatchAsync(
-                    target, AddWatchMode.PERSISTENT, event -> serial.execute(() -> tell(EphemeralNodeMachine::changed)));
+                    target,
+                    AddWatchMode.PERSISTENT,
+                    event -> serial.execute(() -> tell(EphemeralNodeMachine::changed)));
             onReply(ticket, added, (events, registration) -> {
                 close(watch);
                 watch = registration;
@@ -325,7 +326,8 @@ public final class EphemeralNode implements MaintainedNode {
             onReply(ticket, request, (events, created) -> events.done(ticket, NodeSnapshot.of(created.stat())));
         }
 
-        private <T> void onReply(int ticket, CompletableFuture<T> request, BiConsumer<EphemeralNodeMachine, T> success) {
+        private <T> void onReply(
+                int ticket, CompletableFuture<T> request, BiConsumer<EphemeralNodeMachine, T> success) {
             request.whenComplete((value, error) -> tell(events -> {
                 if (error == null) {
                     success.accept(events, value);

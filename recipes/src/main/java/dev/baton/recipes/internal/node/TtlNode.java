@@ -212,7 +212,8 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
                 .thenApply(result -> result.created(0))
                 .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof NoNodeException
                         ? client.createAsync(path, data, options.withParents())
-                                .thenCompose(made -> client.createAsync(child, NOTHING, options).thenApply(both -> made))
+                                .thenCompose(made -> client.createAsync(child, NOTHING, options)
+                                        .thenApply(both -> made))
                         : CompletableFuture.failedFuture(error));
     }
 

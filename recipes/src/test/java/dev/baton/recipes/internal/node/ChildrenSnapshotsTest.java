@@ -127,7 +127,9 @@ class ChildrenSnapshotsTest {
     }
 
     private List<Set<String>> names() {
-        return snapshots.stream().<Set<String>>map(one -> one.entries().keySet()).toList();
+        return snapshots.stream()
+                .<Set<String>>map(one -> one.entries().keySet())
+                .toList();
     }
 
     @Test

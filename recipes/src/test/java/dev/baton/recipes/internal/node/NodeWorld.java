@@ -491,9 +491,7 @@ final class NodeWorld {
         @Override
         public void present(NodeSnapshot snapshot) {
             report(snapshot);
-            require(
-                    snapshot.owner() == session,
-                    "present by another session's node");
+            require(snapshot.owner() == session, "present by another session's node");
             present = true;
         }
 

@@ -164,7 +164,13 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
                             -1,
                             node -> new CreateResult(NodeWorld.PATH, statOf(node)));
                 case "setDataAsync" ->
-                    send(Op.WRITE, call.getArgument(0), null, call.getArgument(1), call.<Integer>getArgument(2), SimulatedClients::statOf);
+                    send(
+                            Op.WRITE,
+                            call.getArgument(0),
+                            null,
+                            call.getArgument(1),
+                            call.<Integer>getArgument(2),
+                            SimulatedClients::statOf);
                 case "transaction" -> creationWithChild();
                 case "addWatchAsync" -> {
                     Watcher watcher = call.getArgument(2);
