@@ -158,7 +158,7 @@ final class BatonRecipeLibrary implements RecipeLibrary {
         }
         return () -> {
             int found = discovery
-                    .queryAsync("service")
+                    .queryForInstancesAsync("service")
                     .get(LIMIT.toSeconds(), TimeUnit.SECONDS)
                     .size();
             if (found != instances) {

@@ -60,7 +60,7 @@ class TreeMirrorSimTest {
         // The test is useful only if the runs reach the difficult cases.
         assertThat(gaps).isGreaterThan(SEEDS);
         assertThat(resyncs).isGreaterThan(SEEDS);
-        assertThat(changes).isGreaterThan(10 * SEEDS);
+        assertThat(changes).isGreaterThan((scope.isChildren() ? 3 : 10) * SEEDS); // most changes are deeper
     }
 
     private record Done(long zxid, ChangeType type, String path) {}

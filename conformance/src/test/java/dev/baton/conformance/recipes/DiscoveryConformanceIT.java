@@ -84,8 +84,8 @@ class DiscoveryConformanceIT extends RecipeSuite {
         mine.setState(InstanceState.UP);
         awaitUp(view, "a");
         assertThat(balancer.call(ServiceInstance::id)).isEqualTo("a");
-        assertThat(discovery.query("orders")).isEqualTo(view.snapshot().instances());
-        assertThat(discovery.serviceNames()).containsExactly("orders");
+        assertThat(discovery.queryForInstances("orders")).isEqualTo(view.snapshot().instances());
+        assertThat(discovery.queryForNames()).containsExactly("orders");
         get(mine.closeAsync());
         assertThat(children(kind, service())).isEmpty();
         await().atMost(LIMIT).until(() -> view.snapshot().instances().isEmpty());
@@ -135,7 +135,7 @@ class DiscoveryConformanceIT extends RecipeSuite {
         await().atMost(LIMIT).until(mine::isRegistered);
         assertThat(mine.fencingToken()).isGreaterThan(token);
         assertThat(client.sessionId()).isNotEqualTo(session);
-        ServiceInstance seen = get(ServiceDiscovery.on(observer(kind), path).queryAsync("orders"))
+        ServiceInstance seen = get(ServiceDiscovery.on(observer(kind), path).queryForInstancesAsync("orders"))
                 .get(0);
         assertThat(seen.zone()).isEqualTo("later");
         assertThat(get(observer(kind).existsAsync(mine.path())).orElseThrow().ephemeralOwner())
@@ -164,7 +164,7 @@ class DiscoveryConformanceIT extends RecipeSuite {
                         .anyMatch(line -> line.contains("another process has registered the same id")));
         loseSession(link, former);
         awaitAnswer(former);
-        ServiceInstance seen = get(ServiceDiscovery.on(observer(kind), path).queryAsync("orders"))
+        ServiceInstance seen = get(ServiceDiscovery.on(observer(kind), path).queryForInstancesAsync("orders"))
                 .get(0);
         assertThat(seen.zone()).isEqualTo("fresh");
         assertThat(mine.isRegistered()).isTrue();
@@ -406,7 +406,7 @@ class DiscoveryConformanceIT extends RecipeSuite {
         get(observer(kind).createAsync(service() + "/junk", bytes("not an instance")));
         ServiceView view = closing(other.view("orders"));
         awaitUp(view, "p");
-        assertThat(get(other.queryAsync("orders")))
+        assertThat(get(other.queryForInstancesAsync("orders")))
                 .extracting(ServiceInstance::zone)
                 .containsExactly("second");
         assertThat(get(other.removeAsync("orders", "p"))).isTrue();
@@ -505,8 +505,8 @@ class DiscoveryConformanceIT extends RecipeSuite {
                 .address("10.1.1.1")
                 .build());
         awaitUp(view, "ours", "theirs");
-        assertThat(get(discovery.queryAsync("orders"))).hasSize(2);
-        assertThat(get(discovery.serviceNamesAsync())).containsExactly("orders");
+        assertThat(get(discovery.queryForInstancesAsync("orders"))).hasSize(2);
+        assertThat(get(discovery.queryForNamesAsync())).containsExactly("orders");
     }
 
     /** A client that registers an existing id deletes the znode and creates it again, in one transaction. */

@@ -77,7 +77,7 @@ class NodeFieldReportsIT extends RecipeSuite {
                 ServiceDiscovery.on(client, path)
                         .register(ServiceInstance.of("s", "i", "h", 1))
                         .registered());
-        calls.put("query", ServiceDiscovery.on(client, path).queryAsync("s"));
+        calls.put("query", ServiceDiscovery.on(client, path).queryForInstancesAsync("s"));
         calls.put("view", ServiceDiscovery.on(client, path).view("s").ready());
         calls.put("join", ProcessGroup.on(client, path).join("m", bytes("")).joined());
         calls.put("keep", PersistentNode.on(client, path, bytes("")).start().created());

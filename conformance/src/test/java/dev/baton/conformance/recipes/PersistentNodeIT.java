@@ -259,7 +259,7 @@ class PersistentNodeIT extends RecipeSuite {
         loseSession(link, client);
         await().atMost(LIMIT).until(() -> mine.isRegistered() && mine.fencingToken() > token);
         awaitChildren(kind, path + "/orders", 1);
-        assertThat(get(ServiceDiscovery.on(observer(kind), path).queryAsync("orders")))
+        assertThat(get(ServiceDiscovery.on(observer(kind), path).queryForInstancesAsync("orders")))
                 .containsExactly(mine.instance());
         get(mine.closeAsync());
         awaitChildren(kind, path + "/orders", 0);

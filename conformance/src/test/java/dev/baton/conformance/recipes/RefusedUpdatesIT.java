@@ -58,7 +58,7 @@ class RefusedUpdatesIT extends RecipeSuite {
                 .hasCauseInstanceOf(RequestTooLargeException.class);
         assertThat(registration.instance().payload()).isNull();
         get(registration.updateAsync(now -> now.withZone("z")));
-        assertThat(get(ServiceDiscovery.on(observer(kind), path).queryAsync("s")))
+        assertThat(get(ServiceDiscovery.on(observer(kind), path).queryForInstancesAsync("s")))
                 .containsExactly(registration.instance());
     }
 

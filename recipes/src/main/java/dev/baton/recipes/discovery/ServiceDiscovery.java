@@ -52,7 +52,7 @@ public final class ServiceDiscovery {
 
     /**
      * Returns the same registry with the instances at other paths, for Curator's clients with a path constructor.
-     * {@link #serviceNames()} still returns the children of the base.
+     * {@link #queryForNames()} still returns the children of the base.
      *
      * @param pathOfInstances returns for the name of a service the path below which its instances are, always the same
      *     one
@@ -183,13 +183,13 @@ public final class ServiceDiscovery {
     }
 
     /** Reads all instances of a service from a server. This takes two round trips; a {@link ServiceView} needs none. */
-    public List<ServiceInstance> query(String service) throws InterruptedException {
-        return RecipeUtils.await(client, () -> queryAsync(service));
+    public List<ServiceInstance> queryForInstances(String service) throws InterruptedException {
+        return RecipeUtils.await(client, () -> queryForInstancesAsync(service));
     }
 
     /** Does the same as {@link #query} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<List<ServiceInstance>> queryAsync(String service) {
+    public CompletableFuture<List<ServiceInstance>> queryForInstancesAsync(String service) {
         String path = path(service);
         CompletableFuture<List<ServiceInstance>> result = new CompletableFuture<>();
         library.getChildrenAsync(path).whenComplete((children, error) -> {
@@ -243,13 +243,13 @@ public final class ServiceDiscovery {
     }
 
     /** Returns the names of all services that have or had instances, in order. */
-    public List<String> serviceNames() throws InterruptedException {
-        return RecipeUtils.await(client, this::serviceNamesAsync);
+    public List<String> queryForNames() throws InterruptedException {
+        return RecipeUtils.await(client, this::queryForNamesAsync);
     }
 
-    /** Does the same as {@link #serviceNames} and returns a future. */
+    /** Does the same as {@link #queryForNames} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<List<String>> serviceNamesAsync() {
+    public CompletableFuture<List<String>> queryForNamesAsync() {
         CompletableFuture<List<String>> result = new CompletableFuture<>();
         library.getChildrenAsync(base).whenComplete((children, error) -> {
             if (error == null) {

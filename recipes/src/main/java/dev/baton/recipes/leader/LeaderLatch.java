@@ -61,6 +61,12 @@ public final class LeaderLatch implements AutoCloseable {
         return on(client, path, LeaderOptions.DEFAULT);
     }
 
+    /** Returns a latch with the id that other participants see, see {@link LeaderOptions#of}. Sends no request. */
+    @CheckReturnValue
+    public static LeaderLatch on(BatonClient client, String path, String id) {
+        return on(client, path, LeaderOptions.of(id));
+    }
+
     /**
      * Returns a latch. Sends no request.
      *

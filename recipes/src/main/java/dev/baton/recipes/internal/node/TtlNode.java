@@ -203,7 +203,7 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
         }
     }
 
-    /** Creates the znode and its child in one transaction, unless parents are missing: a transaction cannot add them. */
+    /** Creates the znode and its child in one transaction, unless parents are missing. */
     private CompletableFuture<CreateResult> create(byte[] data) {
         return client.transaction()
                 .create(path, data, options)

@@ -82,7 +82,7 @@ final class DiscoveryExamples {
         // tag::permanent[]
         ServiceInstance database = ServiceInstance.of("database", "main", "10.0.0.9", 5432);
         discovery.put(database.withType(ServiceType.PERMANENT));
-        List<ServiceInstance> all = discovery.query("database"); // asks a server; a view sends no request
+        List<ServiceInstance> all = discovery.queryForInstances("database"); // asks a server; a view sends no request
         discovery.remove("database", "main");
         // end::permanent[]
         System.out.println(all);

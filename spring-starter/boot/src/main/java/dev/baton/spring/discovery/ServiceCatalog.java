@@ -94,7 +94,7 @@ final class ServiceCatalog implements SmartLifecycle {
 
     private List<String> read() {
         try {
-            List<String> read = discovery.serviceNames();
+            List<String> read = discovery.queryForNames();
             names = read;
             return read;
         } catch (BatonException e) {
