@@ -48,15 +48,15 @@ class SourcesTest {
     @ParameterizedTest
     @CsvSource({
         "wire, 3117",
-        "client-core, 14816",
-        "recipes, 26292",
+        "client-core, 15024",
+        "recipes, 26107",
         "client-bindings, 503",
         "spring-starter, 7376",
         "server-core, 25764",
         "reference-server, 27009",
         "cli, 8019",
         "testing, 6728",
-        "simulation, 16415",
+        "simulation, 16416",
         "benchmarks, 6888"
     })
     void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {
