@@ -84,7 +84,8 @@ class DiscoveryConformanceIT extends RecipeSuite {
         mine.setState(InstanceState.UP);
         awaitUp(view, "a");
         assertThat(balancer.call(ServiceInstance::id)).isEqualTo("a");
-        assertThat(discovery.queryForInstances("orders")).isEqualTo(view.snapshot().instances());
+        assertThat(discovery.queryForInstances("orders"))
+                .isEqualTo(view.snapshot().instances());
         assertThat(discovery.queryForNames()).containsExactly("orders");
         get(mine.closeAsync());
         assertThat(children(kind, service())).isEmpty();

@@ -57,7 +57,10 @@ final class DiscoveryWorkload extends RecipeProgram implements MembershipChecker
                 });
             }
             case 1, 2, 3 -> track(now.setStateAsync(random.oneIn(2) ? InstanceState.UP : InstanceState.DRAINING));
-            case 4 -> track(all.queryForInstancesAsync(SERVICE), found -> recipeWorkloads.reached(CoveragePoint.RECIPE_QUERIED));
+            case 4 ->
+                track(
+                        all.queryForInstancesAsync(SERVICE),
+                        found -> recipeWorkloads.reached(CoveragePoint.RECIPE_QUERIED));
             default -> {
                 // There is no registration to change now.
             }
