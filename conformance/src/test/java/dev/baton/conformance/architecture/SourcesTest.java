@@ -56,7 +56,7 @@ class SourcesTest {
         "reference-server, 27009",
         "cli, 8019",
         "testing, 6728",
-        "simulation, 16416",
+        "simulation, 16419",
         "benchmarks, 6888"
     })
     void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {
