@@ -2,9 +2,10 @@ package dev.baton.recipes.leader;
 
 import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.internal.contention.HealthChecker;
-import dev.baton.recipes.internal.node.HostName;
 import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.lock.LockOwner;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Options of a {@link LeaderLatch}. Immutable: each {@code with} method returns a changed copy. */
@@ -30,19 +31,31 @@ public final class LeaderOptions {
     }
 
     /** The host name and the process id as the id, the layout of Curator's latch, and no health check. */
-    public static final LeaderOptions DEFAULT = new LeaderOptions("", Layout.LATCH, null, null);
+    public static final LeaderOptions DEFAULT = new LeaderOptions(new Values());
 
-    private final String id;
-    private final Layout layout;
-    private final @Nullable HealthCheck health;
-    private final @Nullable Duration revocationGrace;
+    private final Values values;
 
-    private LeaderOptions(String id, Layout layout, @Nullable HealthCheck health, @Nullable Duration revocationGrace) {
+    /** The values; they change only before the options exist. */
+    private static final class Values {
+        private String id = "";
+        private Layout layout = Layout.LATCH;
+        private @Nullable HealthCheck health;
+        private @Nullable Duration revocationGrace;
+    }
 
-        this.id = id;
-        this.layout = layout;
-        this.health = health;
-        this.revocationGrace = revocationGrace;
+    private LeaderOptions(Values values) {
+
+        this.values = values;
+    }
+
+    private LeaderOptions with(Consumer<Values> change) {
+        Values copy = new Values();
+        copy.id = values.id;
+        copy.layout = values.layout;
+        copy.health = values.health;
+        copy.revocationGrace = values.revocationGrace;
+        change.accept(copy);
+        return new LeaderOptions(copy);
     }
 
     /**
@@ -51,7 +64,7 @@ public final class LeaderOptions {
      * @param id names this participant for {@link Participant#id()}, for example the name of the pod
      */
     public static LeaderOptions of(String id) {
-        return new LeaderOptions(id, Layout.LATCH, null, null);
+        return DEFAULT.with(v -> v.id = id);
     }
 
     /**
@@ -59,7 +72,7 @@ public final class LeaderOptions {
      * layout.
      */
     public LeaderOptions withLayout(Layout newLayout) {
-        return new LeaderOptions(id, newLayout, health, revocationGrace);
+        return with(v -> v.layout = newLayout);
     }
 
     /**
@@ -68,7 +81,7 @@ public final class LeaderOptions {
      * @param check from {@link HealthCheck#polling}
      */
     public LeaderOptions withHealthCheck(HealthCheck check) {
-        return new LeaderOptions(id, layout, HealthChecker.requirePolling(check), revocationGrace);
+        return with(v -> v.health = HealthChecker.requirePolling(check));
     }
 
     /**
@@ -79,26 +92,28 @@ public final class LeaderOptions {
      */
     public LeaderOptions withRevocationGrace(Duration newGrace) {
         RecipeUtils.positiveOrNull("revocationGrace", newGrace);
-        return new LeaderOptions(id, layout, health, newGrace);
+        return with(v -> v.revocationGrace = newGrace);
     }
 
     String id() {
-        return id.isEmpty()
-                ? HostName.hostName() + ":" + ProcessHandle.current().pid()
-                : id;
+        if (!values.id.isEmpty()) {
+            return values.id;
+        }
+        LockOwner here = LockOwner.UNNAMED.forCurrentThread();
+        return here.host() + ":" + here.pid();
     }
 
     Layout layout() {
-        return layout;
+        return values.layout;
     }
 
     @Nullable
     HealthCheck health() {
-        return health;
+        return values.health;
     }
 
     @Nullable
     Duration revocationGrace() {
-        return revocationGrace;
+        return values.revocationGrace;
     }
 }
