@@ -60,6 +60,37 @@
           <skipIfEmpty>true</skipIfEmpty>
         </configuration>
       </plugin>
+      <!-- The archive has the pages, but not the sources. So each link that leaves docs becomes a text with the path. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <executions>
+          <execution>
+            <id>pages</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete dir="${project.basedir}/target/docs"/>
+                <copy todir="${project.basedir}/target/docs">
+                  <fileset dir="${project.basedir}/../docs"/>
+                </copy>
+                <replaceregexp match="\[([^\]]+)\]\(\.\./([^)#]+)[^)]*\)" replace="\1 (`\2` in the sources)"
+                               flags="g" encoding="UTF-8">
+                  <fileset dir="${project.basedir}/target/docs" includes="*.md"/>
+                </replaceregexp>
+                <replaceregexp match="\[([^\]]+)\]\(\.\./\.\./([^)#]+)[^)]*\)" replace="\1 (`\2` in the sources)"
+                               flags="g" encoding="UTF-8">
+                  <fileset dir="${project.basedir}/target/docs" includes="*/*.md"/>
+                </replaceregexp>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>

@@ -33,14 +33,8 @@
       <outputDirectory>monitoring</outputDirectory>
     </fileSet>
     <fileSet>
-      <directory>../docs</directory>
+      <directory>target/docs</directory>
       <outputDirectory>docs</outputDirectory>
-      <includes>
-        <include>runbook/**</include>
-        <include>reference/**</include>
-        <include>how-to/**</include>
-        <include>images/**</include>
-      </includes>
     </fileSet>
     <fileSet>
       <directory>..</directory>
