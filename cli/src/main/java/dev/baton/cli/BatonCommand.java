@@ -4,6 +4,7 @@ import dev.baton.cli.config.Settings;
 import dev.baton.cli.config.TlsSettings;
 import dev.baton.cli.output.OutputFormat;
 import dev.baton.cli.output.Printer;
+import dev.baton.cli.output.ProgressLine;
 import dev.baton.client.AuthInfo;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -41,11 +43,15 @@ import picocli.CommandLine.Spec;
             "3:no server answers",
             "4:the znode does not exist",
             "5:no right",
-            "6:wrong version of a znode or of a server"
+            "6:wrong version of a znode or of a server",
+            "7:status: a voter is missing, but clients can write"
         })
 public final class BatonCommand implements AutoCloseable {
     private static final String SERVERS = "localhost:2181";
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
+    /** How long the client may take for a session before the command looks whether a server listens. */
+    private static final Duration FIRST_WAIT = Duration.ofMillis(100);
 
     /** The longest reply that a client can receive. An operator must be able to list, read and delete each znode. */
     private static final int FRAME_BYTES_MAX = 1 << 30;
@@ -127,6 +133,7 @@ public final class BatonCommand implements AutoCloseable {
     private final Settings settings;
     private final @Nullable BatonCommand shell;
     private @Nullable BatonClient client;
+    private volatile @Nullable ProgressLine progress;
     private volatile Consumer<String> eventPrinter = this::printLine;
     private volatile boolean printsEvents = true;
 
@@ -178,15 +185,40 @@ public final class BatonCommand implements AutoCloseable {
     public Printer printer() {
         String name = find("output", "table").toUpperCase(Locale.ROOT);
         try {
-            return new Printer(commandLine().getOut(), OutputFormat.valueOf(name));
+            return printer(OutputFormat.valueOf(name));
         } catch (IllegalArgumentException e) {
             throw new CommandException(
                     ExitCode.USAGE, "Unknown output format '" + name + "'. Allowed: table, json, ndjson, yaml.");
         }
     }
 
+    /** Returns the printer for results that always have the same format. */
+    public Printer printer(OutputFormat format) {
+        endProgress();
+        return new Printer(commandLine().getOut(), format, settings.terminal(), settings.allowsColours());
+    }
+
+    /** Returns the line that shows the progress of long work. Each other output ends its present step. */
+    public ProgressLine progress() {
+        ProgressLine line = progress;
+        if (line == null) {
+            line = new ProgressLine(commandLine().getErr(), settings.terminal());
+            progress = line;
+        }
+        return line;
+    }
+
+    /** Erases the line of the progress, if there is one. */
+    public void endProgress() {
+        ProgressLine line = progress;
+        if (line != null) {
+            line.end();
+        }
+    }
+
     /** Prints a line for people, which is no part of the result. */
     public void printNote(String text) {
+        endProgress();
         commandLine().getErr().println(text);
         commandLine().getErr().flush();
     }
@@ -201,6 +233,7 @@ public final class BatonCommand implements AutoCloseable {
         if (yes) {
             return;
         }
+        endProgress();
         Console console = System.console();
         if (console == null) {
             throw new CommandException(ExitCode.USAGE, question + " Without a terminal, add --yes.");
@@ -251,13 +284,38 @@ public final class BatonCommand implements AutoCloseable {
         return find("connect", SERVERS);
     }
 
+    /** Returns the chroot of the connect string without its first slash, or an empty text. */
+    public String chroot() {
+        return servers().replaceFirst("^(zookeeper://)?[^/]*/?", "");
+    }
+
+    /** Returns the sentence that says so if each server refuses connections, otherwise null. */
+    public @Nullable String findRefusal() {
+        List<ServerAddress> servers = ServerAddress.parse(servers());
+        return servers.stream().allMatch(ServerAddress::refusesConnections)
+                ? "No server listens at "
+                        + servers.stream().map(ServerAddress::toString).collect(Collectors.joining(", "))
+                        + ": connection refused."
+                : null;
+    }
+
+    /** Fails if each server refuses connections. */
+    public void requireListener() {
+        String refusal = findRefusal();
+        if (refusal != null) {
+            throw new CommandException(
+                    ExitCode.NOT_CONNECTED,
+                    refusal + " Start a server, or name other servers with --connect or BATON_CONNECT.");
+        }
+    }
+
     /**
      * Refuses a chroot, for a command that uses paths of the whole tree.
      *
      * @param path the znode that the operator names
      */
     public void refuseChroot(String path) {
-        String chroot = servers().replaceFirst("^(zookeeper://)?[^/]*/?", "");
+        String chroot = chroot();
         if (!chroot.isEmpty()) {
             throw new CommandException(
                     ExitCode.USAGE,
@@ -326,6 +384,8 @@ public final class BatonCommand implements AutoCloseable {
         }
         if (client == null) {
             connect(servers());
+        } else if (client.sessionId() == 0) {
+            checkListener(client);
         }
         return Objects.requireNonNull(client);
     }
@@ -345,11 +405,27 @@ public final class BatonCommand implements AutoCloseable {
         }
         AuthInfo identity = auth();
         client = BatonClient.connect(identity == null ? options : options.withAuth(identity));
+        checkListener(client);
         if (!client.awaitConnected(wait)) {
             throw new CommandException(
                     ExitCode.NOT_CONNECTED,
                     "No server at " + newServers + " has created a session within " + wait.toMillis() / 1000.0
                             + " s. 'baton status' shows why. Name other servers with --connect or BATON_CONNECT.");
+        }
+    }
+
+    /** Says at once if no server listens. Only an operator who has set a timeout wants to wait for the start of one. */
+    private void checkListener(BatonClient connecting) throws InterruptedException {
+        if (connecting.awaitConnected(FIRST_WAIT)) {
+            return;
+        }
+        if (find("timeout") == null) {
+            requireListener();
+        } else {
+            String refusal = findRefusal();
+            if (refusal != null) {
+                printNote(refusal + " Waiting for a server until the timeout.");
+            }
         }
     }
 

@@ -12,5 +12,8 @@ public final class ExitCode {
     /** The version of a znode is not the given one, or a server is too old for the command. */
     public static final int VERSION = 6;
 
+    /** Clients can write, but a voter does not serve. Only {@code baton status} ends with this code. */
+    public static final int VOTER_MISSING = 7;
+
     private ExitCode() {}
 }

@@ -13,8 +13,12 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,6 +40,9 @@ class ArchiveIT {
 
     /** Java names this source for each class that it takes from the archive of the scripts. */
     private static final String FROM_ARCHIVE = "source: shared objects file (top)";
+
+    /** A relative link of Markdown, without its heading. */
+    private static final Pattern LINK = Pattern.compile("]\\(([^)#:\\s]+)[)#]");
 
     @TempDir
     private static Path runtimes;
@@ -139,7 +146,12 @@ class ArchiveIT {
         assertThat(run("sh", "-c", create)).contains("/a");
         assertThat(run(script("zkCli.sh"), "-server", server, "get", "/a")).contains("gr\u00fcn");
         assertThat(run(script("baton"), "doctor", home.resolve("conf/zoo.cfg").toString()))
-                .contains("purge");
+                .contains("purge", "the working directory of the server")
+                .doesNotContain("ERROR", "is not known");
+        onlyATerminalChangesTheOutput(server);
+        if (Boolean.getBoolean("baton.full")) {
+            eachAnswerTakesLessThanASecond(server);
+        }
         Path log = home.resolve("logs/zookeeper.out");
         assertThat(Files.readString(log)).contains("serving mode=standalone", FROM_ARCHIVE);
         List<Path> archives = archives();
@@ -175,6 +187,64 @@ class ArchiveIT {
         Files.setLastModifiedTime(jar, FileTime.from(Instant.EPOCH));
         assertThat(classArchive(java().resolve("bin/java"), jar)).startsWith("-XX:SharedArchiveFile=");
         assertThat(archives()).hasSize(3).containsAll(archives);
+    }
+
+    /** The program {@code script} gives a command a terminal. */
+    private void onlyATerminalChangesTheOutput(String server) {
+        if (!Files.isExecutable(Path.of("/usr/bin/script"))) {
+            System.err.println("Not run: the check of terminals needs the program script.");
+            return;
+        }
+        String line =
+                "stty cols 60; b='%s'; \"$b\" status --connect 127.0.0.1:1; echo PIPE; \"$b\" status --connect 127.0.0.1:1 | cat;"
+                        + " \"$b\" du --connect %s >/dev/null";
+        String[] output = run("script", "-qc", line.formatted(script("baton"), server), "/dev/null")
+                .split("PIPE|Counting", -1);
+        assertThat(output).hasSizeGreaterThan(2);
+        assertThat(output[0]).contains("LAG", "\033[31mUNREACHABLE").doesNotContain("VERSION");
+        assertThat(output[1]).contains("VERSION").doesNotContain("\033[31m");
+    }
+
+    /** Measures whole processes with their archive of classes, and takes the best of three. */
+    private void eachAnswerTakesLessThanASecond(String server) {
+        String lines = "status;get /a;find /;du /;export /a >a.ndjson;import a.ndjson /b;deleteall /b;digest <a.ndjson;"
+                + "lock /lock -- true;doctor \"$1\";status --connect 127.0.0.1:1;get /a --connect 127.0.0.1:1;leader --connect 127.0.0.1:1";
+        Map<String, Long> millis = new LinkedHashMap<>();
+        for (int round = 0; round < 3; round++) {
+            for (String line : lines.split(";", -1)) {
+                long start = System.nanoTime();
+                String output = run(
+                        "sh",
+                        "-c",
+                        "BATON_CONNECT=" + server + " \"$0\" " + line,
+                        script("baton"),
+                        home.resolve("conf/zoo.cfg").toString());
+                millis.merge(line, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start), Math::min);
+                assertThat(output).doesNotContain("Usage:", "does not exist");
+            }
+        }
+        System.out.println("Milliseconds of the commands: " + millis);
+        assertThat(millis).allSatisfy((line, best) -> assertThat(best).as(line).isLessThan(1000));
+    }
+
+    @Test
+    void eachLinkLeadsToAFileOfTheArchive() throws IOException {
+        List<Path> pages;
+        try (Stream<Path> files = Files.walk(home)) {
+            pages = files.filter(file -> file.toString().endsWith(".md")).toList();
+        }
+        List<Path> targets = new ArrayList<>();
+        for (Path page : pages) {
+            String text = Files.readString(page).replaceAll("(?ms)^```.*?^```|`[^`\n]*`", "");
+            LINK.matcher(text)
+                    .results()
+                    .forEach(link ->
+                            targets.add(page.resolveSibling(link.group(1)).normalize()));
+        }
+        assertThat(targets).hasSizeGreaterThan(100);
+        assertThat(targets)
+                .filteredOn(target -> !target.startsWith(home) || !Files.exists(target))
+                .isEmpty();
     }
 
     /** Returns the archives of the server and of the command line. */

@@ -3,6 +3,8 @@ package dev.baton.cli.backup;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.output.OutputFormat;
+import dev.baton.cli.znode.ExportFile;
 import dev.baton.server.backup.History;
 import dev.baton.server.backup.PastTree;
 import dev.baton.server.backup.ZnodeState;
@@ -10,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +31,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  baton at 2026-12-20T12:30Z get /config/timeout --from /var/lib/zookeeper",
             "  baton at 0x100000007 ls / --from /backups/baton-20261220-130000.zip",
-            "  baton at 2026-12-20T12:30Z export /config --from /var/lib/zookeeper -o json"
+            "  baton at 2026-12-20T12:30Z export /config --from /var/lib/zookeeper -o ndjson > config.ndjson"
         })
 public final class AtCommand implements Callable<Integer> {
     private final BatonCommand baton;
@@ -39,7 +42,10 @@ public final class AtCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "MOMENT", description = "A time, or a zxid with 0x.")
     private String moment = "";
 
-    @Parameters(index = "1", paramLabel = "get|ls|export", description = "What to read. export: all znodes below.")
+    @Parameters(
+            index = "1",
+            paramLabel = "get|ls|export",
+            description = "What to read. export: all znodes below; with -o ndjson for baton import.")
     private Action action = Action.GET;
 
     @Parameters(index = "2", paramLabel = "PATH")
@@ -57,7 +63,7 @@ public final class AtCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        try (History history = source.open()) {
+        try (History history = source.open(baton.progress())) {
             PastTree tree = history.at(Source.zxidAt(history, moment));
             ZnodeState found = tree.find(path);
             if (found == null) {
@@ -69,18 +75,28 @@ public final class AtCommand implements Callable<Integer> {
                     List<String> names = tree.children(path);
                     baton.printer().print("[" + String.join(", ", names) + "]", Map.of("children", names));
                 }
-                case EXPORT -> {
-                    List<String> lines = new ArrayList<>();
-                    List<Map<String, @Nullable Object>> objects = new ArrayList<>();
-                    for (ZnodeState node : tree.subtree(path).values()) {
-                        lines.add(node.path() + " " + text(node));
-                        objects.add(object(node));
-                    }
-                    baton.printer().print(String.join("\n", lines), Map.of("znodes", objects));
-                }
+                case EXPORT -> export(tree.subtree(path).values());
             }
         }
         return ExitCode.OK;
+    }
+
+    private void export(Collection<ZnodeState> nodes) throws IOException {
+        if (baton.printer().format() == OutputFormat.NDJSON) {
+            ExportFile.Writer file = new ExportFile.Writer(baton, true, false);
+            for (ZnodeState node : nodes) {
+                file.add(node);
+            }
+            file.end();
+            return;
+        }
+        List<String> lines = new ArrayList<>();
+        List<Map<String, @Nullable Object>> objects = new ArrayList<>();
+        for (ZnodeState node : nodes) {
+            lines.add(node.path() + " " + text(node));
+            objects.add(object(node));
+        }
+        baton.printer().print(String.join("\n", lines), Map.of("znodes", objects));
     }
 
     private static String text(ZnodeState node) {

@@ -3,6 +3,7 @@ package dev.baton.cli.backup;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.Interval;
 import dev.baton.cli.output.Table;
 import dev.baton.server.backup.Backup;
 import dev.baton.server.backup.PastTree;
@@ -85,7 +86,7 @@ public final class BackupCommand {
             saveOnce(dataDir, logDir, target, keep);
             return ExitCode.OK;
         }
-        Duration interval = parseInterval(every);
+        Duration interval = Interval.parse(every);
         while (true) {
             saveOrNote(dataDir, logDir, target, keep);
             TimeUnit.MILLISECONDS.sleep(interval.toMillis());
@@ -140,7 +141,7 @@ public final class BackupCommand {
             @Parameters(paramLabel = "DIR", description = "An existing directory for the backups.") Path target)
             throws IOException, InterruptedException {
         checkRepeated(target, keep);
-        Duration interval = parseInterval(every);
+        Duration interval = Interval.parse(every);
         String ensemble = baton.client().getConfig().text();
         baton.close();
         try (BackupObserver observer = BackupObserver.start(ensemble, number, dataDir, memberConfig)) {
@@ -183,7 +184,7 @@ public final class BackupCommand {
             throws IOException {
         Backup saved = dataDir == null
                 ? SnapshotDownload.save(baton, target)
-                : Backup.save(dataDir, logDir, target, Instant.now());
+                : Backup.save(dataDir, logDir, target, Instant.now(), baton.progress());
         print(List.of(saved));
         if (Files.isDirectory(target) && !isNewest(saved, Backup.list(target))) {
             baton.printNote(
@@ -202,13 +203,6 @@ public final class BackupCommand {
                 .filter(other -> !other.file().equals(saved.file()))
                 .allMatch(
                         other -> other.manifest().lastZxid() < saved.manifest().lastZxid());
-    }
-
-    private static Duration parseInterval(String text) {
-        if (!text.matches("[1-9]\\d{0,5}[smhd]")) {
-            throw new CommandException(ExitCode.USAGE, text + " is no interval. Write it as 30m, 1h or 1d.");
-        }
-        return Duration.parse((text.endsWith("d") ? "P" : "PT") + text);
     }
 
     /** Lists the backups in a directory. */
@@ -247,7 +241,7 @@ public final class BackupCommand {
             description = "Loads a backup, applies all its transactions and compares the digests in its log.",
             footer = {"", "Example:", "  baton backup verify /backups/baton-20261220-123000.zip"})
     int verify(@Parameters(paramLabel = "FILE") Path file) throws IOException {
-        PastTree tree = Backup.verify(file);
+        PastTree tree = Backup.verify(file, baton.progress());
         try {
             Backup.markVerified(file);
         } catch (IOException e) {

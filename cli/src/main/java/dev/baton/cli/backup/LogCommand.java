@@ -7,6 +7,7 @@ import dev.baton.cli.output.Table;
 import dev.baton.server.backup.Change;
 import dev.baton.server.backup.Difference;
 import dev.baton.server.backup.History;
+import dev.baton.server.backup.ProgressListener;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -59,7 +60,7 @@ public final class LogCommand {
                     @Nullable
                     String path)
             throws IOException {
-        try (History history = source.open()) {
+        try (History history = source.open(ProgressListener.NONE)) {
             Predicate<Change> isLater = since == null ? change -> true : Source.after(since);
             Deque<Change> last = new ArrayDeque<>();
             history.forEachChange(0, history.range().lastZxid(), change -> {
@@ -85,7 +86,7 @@ public final class LogCommand {
             description = "Shows who changed a znode, when, and its data after each change.",
             footer = {"", "Example:", "  baton log blame --from /var/lib/zookeeper /config/timeout"})
     int blame(@Mixin Source source, @Parameters(paramLabel = "PATH") String path) throws IOException {
-        try (History history = source.open()) {
+        try (History history = source.open(ProgressListener.NONE)) {
             List<Change> changes = new ArrayList<>();
             history.forEachChange(0, history.range().lastZxid(), change -> {
                 if (change.path().equals(path)) {
@@ -146,7 +147,7 @@ public final class LogCommand {
             throw new CommandException(ExitCode.USAGE, "Give two moments, as 0x100000007..0x10000000c.");
         }
         String top = path == null ? "/" : path;
-        try (History history = source.open()) {
+        try (History history = source.open(ProgressListener.NONE)) {
             List<Difference> differences = Difference.between(
                     history.at(Source.zxidAt(history, both[0])).subtree(top),
                     history.at(Source.zxidAt(history, both[1])).subtree(top));

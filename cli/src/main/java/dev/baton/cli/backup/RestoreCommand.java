@@ -6,6 +6,7 @@ import dev.baton.cli.ExitCode;
 import dev.baton.server.backup.History;
 import dev.baton.server.backup.PastTree;
 import dev.baton.server.backup.Restore;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -68,7 +70,7 @@ public final class RestoreCommand implements Callable<Integer> {
         if (at != null && zxid != null) {
             throw new CommandException(ExitCode.USAGE, "Options --at and --zxid exclude each other.");
         }
-        try (History history = History.open(from, logs)) {
+        try (History history = History.open(from, logs, baton.progress())) {
             long last = history.range().lastZxid();
             long wanted =
                     zxid != null ? Source.parseZxid(zxid) : at != null ? history.zxidAt(Source.parseTime(at)) : last;
@@ -83,6 +85,9 @@ public final class RestoreCommand implements Callable<Integer> {
             object.put("znodes", tree.size());
             object.put("directory", to.toString());
             String done = "Restored " + tree.size() + " znodes at " + BackupCommand.hex(wanted) + " to " + to + ".";
+            File directory = to.toFile();
+            int copies = servers == null ? 1 : servers.split(",").length;
+            baton.progress().begin("Writing", copies * tree.snapshotBytes(), () -> bytesIn(directory));
             if (servers == null) {
                 Restore.standalone(tree, to, epoch);
                 baton.printer().print(done, object);
@@ -97,5 +102,13 @@ public final class RestoreCommand implements Callable<Integer> {
                             + String.join("\n", lines));
             return ExitCode.OK;
         }
+    }
+
+    /** Returns the length of a file, or of all files below a directory. */
+    private static long bytesIn(File file) {
+        File[] entries = file.listFiles();
+        return entries == null
+                ? file.length()
+                : Stream.of(entries).mapToLong(RestoreCommand::bytesIn).sum();
     }
 }

@@ -3,8 +3,8 @@ package dev.baton.cli.backup;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.ServerAddress;
 import dev.baton.cli.net.AdminClient;
-import dev.baton.cli.net.ServerAddress;
 import dev.baton.server.backup.Backup;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,6 +30,7 @@ final class SnapshotDownload {
                 url, baton.auth(), baton.tls(), (int) baton.timeout(WAIT).toMillis());
         try {
             HttpURLConnection http = admin.open("GET", "snapshot?streaming=true");
+            baton.progress().begin("Waiting for the snapshot", 0, () -> 0);
             int status = http.getResponseCode();
             String zxid = http.getHeaderField("last_zxid");
             if (status != HttpURLConnection.HTTP_OK || zxid == null) {
@@ -46,7 +47,13 @@ final class SnapshotDownload {
                                 + " run it on the machine of a member with --data-dir.");
             }
             try (InputStream snapshot = http.getInputStream()) {
-                return Backup.saveSnapshot(snapshot, Source.parseZxid(zxid), target, Instant.now());
+                return Backup.saveSnapshot(
+                        snapshot,
+                        http.getContentLengthLong(),
+                        Source.parseZxid(zxid),
+                        target,
+                        Instant.now(),
+                        baton.progress());
             }
         } catch (ConnectException e) {
             throw new CommandException(

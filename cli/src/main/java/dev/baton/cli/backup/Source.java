@@ -4,6 +4,7 @@ import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.server.backup.Change;
 import dev.baton.server.backup.History;
+import dev.baton.server.backup.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -29,11 +30,11 @@ final class Source {
     @Option(names = "--from-logs", paramLabel = "DIR", description = "The dataLogDir, if it is another directory.")
     private @Nullable Path logs;
 
-    History open() throws IOException {
+    History open(ProgressListener progress) throws IOException {
         if (from == null) {
             throw new CommandException(ExitCode.USAGE, "Option --from is missing.");
         }
-        return History.open(from, logs);
+        return History.open(from, logs, progress);
     }
 
     /**

@@ -3,26 +3,22 @@ package dev.baton.cli.backup;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.output.OutputFormat;
+import dev.baton.cli.output.Printer;
+import dev.baton.cli.output.Table;
+import dev.baton.cli.znode.BulkWriter;
+import dev.baton.cli.znode.Subtree;
 import dev.baton.client.BatonClient;
-import dev.baton.client.CreateOptions;
-import dev.baton.client.Transaction;
 import dev.baton.client.error.BatonException;
-import dev.baton.data.Acl;
-import dev.baton.data.CreateMode;
 import dev.baton.server.backup.Difference;
 import dev.baton.server.backup.History;
 import dev.baton.server.backup.Undo;
 import dev.baton.server.backup.ZnodeState;
-import dev.baton.wire.op.CreateRequest;
-import dev.baton.wire.op.Delete;
-import dev.baton.wire.op.OpRequest;
-import dev.baton.wire.op.SetAcl;
-import dev.baton.wire.op.SetData;
 import java.io.IOException;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -42,8 +38,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"", "Example:", "  baton undo /config --at 2026-12-20T12:30Z --from /var/lib/zookeeper --dry-run"})
 public final class UndoCommand implements Callable<Integer> {
-    private static final int BATCH_OPS_MAX = 256;
-    private static final int BATCH_BYTES_MAX = 64 * 1024;
+    private static final int CHANGES_SHOWN = 20;
 
     private final BatonCommand baton;
 
@@ -59,7 +54,10 @@ public final class UndoCommand implements Callable<Integer> {
     @Option(names = "--no-children", description = "Leave the znodes below as they are.")
     private boolean noChildren;
 
-    @Option(names = "--dry-run", description = "Only show the differences.")
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Only show a summary for each subtree and the first 20 changes. Other formats than table have all.")
     private boolean dryRun;
 
     @Option(names = "--yes", description = "Do not ask.")
@@ -72,8 +70,9 @@ public final class UndoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         baton.refuseChroot(path);
+        BatonClient client = baton.client();
         SortedMap<String, ZnodeState> past;
-        try (History history = source.open()) {
+        try (History history = source.open(baton.progress())) {
             String gap = Source.gapBefore(history, at);
             if (gap != null) {
                 throw new CommandException(
@@ -82,8 +81,7 @@ public final class UndoCommand implements Callable<Integer> {
             }
             past = history.at(Source.zxidAt(history, at)).subtree(path);
         }
-        BatonClient client = baton.client();
-        SortedMap<String, ZnodeState> present = SubtreeReader.read(client, path, !noChildren);
+        SortedMap<String, ZnodeState> present = readPresent(client);
         if (noChildren) {
             past.keySet().retainAll(Set.of(path));
         }
@@ -98,16 +96,16 @@ public final class UndoCommand implements Callable<Integer> {
         String summary = counts.get("create") + " znodes to create, " + counts.get("change") + " to change, "
                 + counts.get("delete") + " to delete";
         if (dryRun) {
-            baton.printer().print(LogCommand.differenceTable(), steps);
+            preview(steps);
             baton.printNote("Would change the ensemble: " + summary + ".");
             return ExitCode.OK;
         }
         if (!steps.isEmpty() && !yes) {
             baton.confirm(false, "There are " + summary + ". Continue?");
-            refuseRecreated(steps, SubtreeReader.read(client, path, !noChildren));
+            refuseRecreated(steps, readPresent(client));
         }
         try {
-            send(client, Undo.requests(steps));
+            BulkWriter.send(client, Undo.requests(steps), baton.progress(), "Writing");
         } catch (BatonException e) {
             baton.printNote("Stopped. Some of the znodes can have their earlier state already. Run the command again.");
             throw e;
@@ -134,50 +132,52 @@ public final class UndoCommand implements Callable<Integer> {
         return steps.stream().filter(step -> step.kind().equals(kind)).count();
     }
 
-    /** Sends the requests in transactions: for a large tree, single ones take minutes. */
-    private static void send(BatonClient client, List<OpRequest> requests) throws InterruptedException {
-        Transaction batch = client.transaction();
-        int bytes = 0;
-        for (OpRequest request : requests) {
-            int size = dataOf(request).length;
-            // A transaction cannot change rights.
-            if (request instanceof SetAcl.Request || batch.size() == BATCH_OPS_MAX || bytes + size > BATCH_BYTES_MAX) {
-                commit(batch);
-                batch = client.transaction();
-                bytes = 0;
-            }
-            bytes += size;
-            if (request instanceof CreateRequest create) {
-                batch = batch.create(create.path(), create.data(), optionsOf(create));
-            } else if (request instanceof SetData.Request set) {
-                batch = batch.setData(set.path(), set.data(), set.version());
-            } else if (request instanceof Delete.Request delete) {
-                batch = batch.delete(delete.path(), delete.version());
-            } else if (request instanceof SetAcl.Request set) {
-                List<Acl> acl = Objects.requireNonNull(set.acl(), "the new rights");
-                client.setAcl(set.path(), acl, set.version());
-            }
-        }
-        commit(batch);
+    private SortedMap<String, ZnodeState> readPresent(BatonClient client) throws InterruptedException, IOException {
+        SortedMap<String, ZnodeState> found = new TreeMap<>();
+        Subtree subtree = new Subtree(client, path, true);
+        subtree.show(baton.progress(), "Reading the ensemble");
+        subtree.walk(noChildren ? 0 : Subtree.ALL_LEVELS, (node, depth) -> found.put(node.path(), node));
+        subtree.requireComplete();
+        return found;
     }
 
-    private static void commit(Transaction batch) throws InterruptedException {
-        if (batch.size() > 0) {
-            batch.commit();
+    private void preview(List<Difference> steps) {
+        Printer printer = baton.printer();
+        if (printer.format() != OutputFormat.TABLE || steps.isEmpty()) {
+            printer.print(LogCommand.differenceTable(), steps);
+            return;
+        }
+        Table<Map.Entry<String, List<Difference>>> summary = new Table<Map.Entry<String, List<Difference>>>()
+                .column("SUBTREE", "subtree", Map.Entry::getKey)
+                .column("CREATE", "create", row -> count(row.getValue(), "created"))
+                .column("CHANGE", "change", row -> count(row.getValue(), "changed"))
+                .column("DELETE", "delete", row -> count(row.getValue(), "deleted"));
+        printer.print(summary, List.copyOf(bySubtree(steps).entrySet()));
+        baton.printLine("");
+        printer.print(LogCommand.differenceTable(), steps.subList(0, Math.min(CHANGES_SHOWN, steps.size())));
+        if (steps.size() > CHANGES_SHOWN) {
+            baton.printLine((steps.size() - CHANGES_SHOWN) + " more changes follow. --output ndjson prints all.");
         }
     }
 
-    private static byte[] dataOf(OpRequest request) {
-        byte[] data = request instanceof CreateRequest create
-                ? create.data()
-                : request instanceof SetData.Request set ? set.data() : null;
-        return data == null ? new byte[0] : data;
+    /** Groups the steps by the children of the path. A child without changes below it counts for the path itself. */
+    private SortedMap<String, List<Difference>> bySubtree(List<Difference> steps) {
+        Set<String> subtrees = new HashSet<>();
+        steps.stream()
+                .filter(step -> !childAbove(step.path()).equals(step.path()))
+                .forEach(step -> subtrees.add(childAbove(step.path())));
+        SortedMap<String, List<Difference>> groups = new TreeMap<>();
+        for (Difference step : steps) {
+            String child = childAbove(step.path());
+            groups.computeIfAbsent(subtrees.contains(child) ? child : path, key -> new ArrayList<>())
+                    .add(step);
+        }
+        return groups;
     }
 
-    private static CreateOptions optionsOf(CreateRequest create) {
-        CreateMode mode = Objects.requireNonNull(CreateMode.ofFlag(create.flags()), "the mode of a new znode");
-        CreateOptions options =
-                CreateOptions.of(mode).withAcl(Objects.requireNonNull(create.acl(), "the rights of a new znode"));
-        return mode.isTtl() ? options.withTtl(Duration.ofMillis(create.ttlMillis())) : options;
+    /** Returns the child of the path that has a znode below it, or otherwise the znode. */
+    private String childAbove(String znode) {
+        int slash = znode.indexOf('/', path.length() + 1);
+        return slash < 0 ? znode : znode.substring(0, slash);
     }
 }

@@ -18,11 +18,18 @@ public final class Settings {
     private static final String PREFIX = "BATON_";
 
     private final Map<String, String> environment;
+    private final Terminal terminal;
     private final Properties file = new Properties();
 
     /** Creates settings from an environment. The variable {@code BATON_CONFIG} can name the file. */
     public Settings(Map<String, String> environment, Path home) {
+        this(environment, home, Terminal.NONE);
+    }
+
+    /** Creates the settings of a command whose output can go to a terminal. */
+    public Settings(Map<String, String> environment, Path home, Terminal terminal) {
         this.environment = environment;
+        this.terminal = "dumb".equals(environment.get("TERM")) ? Terminal.NONE : terminal;
         String named = environment.get(PREFIX + "CONFIG");
         Path path = named == null ? home.resolve(".baton").resolve("config") : Path.of(named);
         if (named != null || Files.exists(path)) {
@@ -36,7 +43,17 @@ public final class Settings {
 
     /** Returns the settings of this process. */
     public static Settings ofProcess() {
-        return new Settings(System.getenv(), home());
+        return new Settings(System.getenv(), home(), Terminal.ofProcess());
+    }
+
+    /** Returns the terminal. One that knows no control sequences counts as none. */
+    public Terminal terminal() {
+        return terminal;
+    }
+
+    /** Returns false if the variable {@code NO_COLOR} has a value. */
+    public boolean allowsColours() {
+        return environment.getOrDefault("NO_COLOR", "").isEmpty();
     }
 
     /** Returns the home directory, which also has the history of the shell. */

@@ -30,6 +30,10 @@ public final class ConsoleCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         try (ConsoleServer server = new ConsoleServer(port, new EnsembleAnswers(baton))) {
             baton.printLine("The console is at http://localhost:" + server.port() + "/. Stop it with Ctrl-C.");
+            String refusal = baton.findRefusal();
+            if (refusal != null) {
+                baton.printNote(refusal + " The console continues to connect.");
+            }
             new CountDownLatch(1).await();
             return ExitCode.OK;
         }

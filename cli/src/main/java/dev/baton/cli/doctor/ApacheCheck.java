@@ -2,16 +2,15 @@ package dev.baton.cli.doctor;
 
 import dev.baton.server.backup.History;
 import dev.baton.server.backup.ZnodeState;
-import dev.baton.server.file.ConfigText;
 import dev.baton.server.tree.ZnodeLifetime;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Properties;
+import java.util.Map;
 import java.util.Set;
 
 /** Finds what Apache ZooKeeper would lose if it started with the configuration and the data of this server. */
@@ -20,18 +19,21 @@ final class ApacheCheck {
     private static final String DIGEST_SWITCH = "digest.enabled";
 
     private final Path file;
-    private final Properties options = new Properties();
+    private final ServerProcess server;
+    private final Map<String, String> options = new HashMap<>();
     private final List<Finding> findings = new ArrayList<>();
 
-    ApacheCheck(Path file) {
+    ApacheCheck(Path file, ServerProcess server) {
         this.file = file;
+        this.server = server;
     }
 
     List<Finding> findings() {
         try {
-            options.load(new StringReader(ConfigText.read(file)));
-            Path data = Path.of(options.getProperty("dataDir", "data"));
-            Path logs = Path.of(options.getProperty("dataLogDir", data.toString()));
+            // Apache ZooKeeper does not get the system properties of the present server.
+            options.putAll(new ServerProcess(server.directory(), Map.of(), 0).options(file));
+            Path data = Path.of(options.getOrDefault("dataDir", "data"));
+            Path logs = Path.of(options.getOrDefault("dataLogDir", data.toString()));
             try (History history = History.open(data, logs)) {
                 checkZnodes(history.at(history.range().lastZxid()).subtree("/").values());
             }
@@ -70,6 +72,6 @@ final class ApacheCheck {
 
     private boolean isOn(String option, boolean defaultValue) {
         return Boolean.parseBoolean(
-                options.getProperty(option, Boolean.toString(defaultValue)).strip());
+                options.getOrDefault(option, Boolean.toString(defaultValue)).strip());
     }
 }

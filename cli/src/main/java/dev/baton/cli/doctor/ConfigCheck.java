@@ -1,26 +1,33 @@
 package dev.baton.cli.doctor;
 
 import dev.baton.cli.ensemble.Member;
+import dev.baton.server.config.ConfigLoader;
+import dev.baton.server.config.LoadedConfig;
 import dev.baton.server.ensemble.EnsembleConfig;
-import dev.baton.server.file.ConfigText;
+import dev.baton.server.file.RecoveryCheck;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
+import dev.baton.server.start.OptionMapper;
+import dev.baton.server.storage.RecoveredState;
+import dev.baton.server.storage.StorageException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Properties;
-import java.util.Set;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the configuration file of a server on this machine. */
+/** Checks a server on this machine. It runs the server's own checks of options and data, and adds those of the machine. */
 final class ConfigCheck {
     private static final int CONNECT_MILLIS = 500;
     private static final double GIBIBYTE = 1 << 30;
@@ -29,29 +36,39 @@ final class ConfigCheck {
     private static final Duration EXPIRY_MIN = Duration.ofDays(30);
 
     private final Path file;
-    private final Properties options = new Properties();
+    private final ServerProcess server;
+    private final Map<String, String> options = new TreeMap<>();
     private final List<Finding> findings = new ArrayList<>();
 
-    ConfigCheck(Path file) {
+    ConfigCheck(Path file, ServerProcess server) {
         this.file = file;
+        this.server = server;
     }
 
-    List<Finding> findings() {
+    /** Returns the findings. To check the data takes as much time and memory as a start of the server. */
+    List<Finding> findings(boolean withData) {
         try {
-            load(file);
-            String dynamic = options.getProperty("dynamicConfigFile");
-            if (dynamic != null) {
-                load(Path.of(dynamic));
-            }
+            options.putAll(server.options(file));
         } catch (IOException | IllegalArgumentException e) {
             return List.of(Finding.error("file", "Cannot read the configuration: " + e));
         }
-        List<Member> members = members();
-        checkList(members);
-        checkNumber(members);
-        members.forEach(this::checkHost);
+        findings.add(Finding.ok(
+                "paths",
+                "Relative paths begin in " + server.directory()
+                        + (server.pid() == 0
+                                ? ", because no server with this file is visible. Run this command where the server starts."
+                                : ", the working directory of the server with the pid " + server.pid() + ".")));
+        ServerOptions loaded = load();
+        if (loaded != null) {
+            members(loaded).forEach(this::checkHost);
+        }
         checkDirectory("dataDir");
         checkDirectory("dataLogDir");
+        if (loaded == null || !withData) {
+            findings.add(Finding.skipped("data", withData ? "Correct the options first." : "Option --no-data is set."));
+        } else {
+            checkData(loaded);
+        }
         checkPurge();
         checkLimits();
         for (String store : List.of("ssl.keyStore.location", "ssl.quorum.keyStore.location")) {
@@ -60,69 +77,61 @@ final class ConfigCheck {
         return findings;
     }
 
-    private void load(Path path) throws IOException {
-        for (ConfigText.Entry entry : ConfigText.entries(path)) {
-            if (options.put(entry.key(), entry.value()) != null) {
-                findings.add(Finding.error(
-                        "file", entry.key() + " is there again on line " + entry.line() + " of " + path + "."));
-            }
-        }
-    }
-
-    private List<Member> members() {
-        List<Member> members = new ArrayList<>();
-        for (String key : options.stringPropertyNames()) {
-            if (key.matches("server\\.\\d+")) {
-                try {
-                    members.add(Member.parse(key + "=" + options.getProperty(key)));
-                } catch (IllegalArgumentException e) {
-                    findings.add(Finding.error("members", String.valueOf(e.getMessage())));
-                }
-            }
-        }
-        members.sort(Comparator.comparingLong(Member::id));
-        return members;
-    }
-
-    private void checkList(List<Member> members) {
-        Set<String> addresses = new HashSet<>();
-        for (Member member : members) {
-            if (!addresses.add(member.host() + ":" + member.quorumPort())
-                    || !addresses.add(member.host() + ":" + member.electionPort())) {
-                findings.add(Finding.error("members", "Member " + member.id() + " has an address of another member."));
-            }
-        }
+    /** Returns the options as the server reads them, or null if it would refuse them. */
+    private @Nullable ServerOptions load() {
         try {
-            EnsembleConfig.checkServerIds(members.stream().map(Member::id).toList());
-        } catch (IllegalArgumentException e) {
-            findings.add(Finding.error("members", String.valueOf(e.getMessage())));
-        }
-        long voters = members.stream().filter(Member::voter).count();
-        if (voters > 0 && voters % 2 == 0) {
-            findings.add(Finding.warn(
-                    "members",
-                    voters + " voters survive no more failures than " + (voters - 1) + ". Use an odd number."));
-        } else {
-            findings.add(Finding.ok("members", voters == 0 ? "a standalone server" : voters + " voters"));
+            LoadedConfig loaded = ConfigLoader.load(file, server.absoluteProperties(options), false);
+            loaded.warnings().forEach(warning -> findings.add(Finding.warn("options", warning)));
+            if (loaded.warnings().isEmpty()) {
+                findings.add(Finding.ok("options", "The server knows and uses each option."));
+            }
+            return loaded.options();
+        } catch (InvalidOptionException e) {
+            String.valueOf(e.getMessage()).lines().forEach(problem -> findings.add(Finding.error("options", problem)));
+            return null;
         }
     }
 
-    private void checkNumber(List<Member> members) {
-        if (members.isEmpty()) {
-            return;
+    private List<Member> members(ServerOptions loaded) {
+        EnsembleConfig ensemble = loaded.ensembleConfig().orElse(null);
+        if (ensemble == null) {
+            findings.add(Finding.ok("members", "a standalone server"));
+            return List.of();
         }
-        Path myid = Path.of(options.getProperty("dataDir", "data"), "myid");
+        findings.add(Finding.ok("members", ensemble.voters().size() + " voters"));
+        findings.add(Finding.ok("myid", "This is member " + loaded.serverId() + "."));
+        return Member.ofConfig(ensemble.text());
+    }
+
+    private void checkData(ServerOptions loaded) {
         try {
-            String number = ConfigText.read(myid).strip();
-            boolean known = members.stream()
-                    .anyMatch(member -> Long.toString(member.id()).equals(number));
+            RecoveryCheck check = RecoveryCheck.of(OptionMapper.storage(loaded));
+            if (check == null) {
+                findings.add(Finding.skipped("data", "A snapshot of the leader is about to replace the files."));
+                return;
+            }
+            check.refusedSnapshots()
+                    .forEach(snapshot -> findings.add(
+                            Finding.warn("data", snapshot + " is damaged. The server uses an older snapshot.")));
+            RecoveredState state = check.state();
             findings.add(
-                    known
-                            ? Finding.ok("myid", "This is member " + number + ".")
-                            : Finding.error(
-                                    "myid", myid + " contains '" + number + "', and no server line has this number."));
+                    state.digestMismatches() > 0
+                            ? Finding.error(
+                                    "data",
+                                    "The znodes differ from their digests. See 'Data of a member differs' in the runbook.")
+                            : Finding.ok(
+                                    "data",
+                                    state.tree().nodeCount() + " znodes at 0x" + Long.toHexString(state.lastZxid())));
+        } catch (StorageException e) {
+            findings.add(Finding.error("data", String.valueOf(e.getMessage())));
+        } catch (AccessDeniedException e) {
+            findings.add(Finding.skipped(
+                    "data", "You may not read " + e.getFile() + ". Run this command as the user of the server."));
         } catch (IOException e) {
-            findings.add(Finding.error("myid", "Cannot read " + myid + ". Write the number of this member into it."));
+            findings.add(Finding.error("data", "Cannot read the data: " + e));
+        } catch (OutOfMemoryError e) {
+            findings.add(
+                    Finding.skipped("data", "The znodes need more memory. Set the server's -Xmx in BATON_JAVA_OPTS."));
         }
     }
 
@@ -145,11 +154,19 @@ final class ConfigCheck {
     }
 
     private void checkDirectory(String option) {
-        String value = options.getProperty(option);
-        if (value == null) {
+        String value = options.getOrDefault(option, "");
+        if (value.isEmpty()) {
             return;
         }
         Path dir = Path.of(value);
+        // Before the first start, both directories are missing. If only that of the log is, its disk can be missing.
+        if (Files.notExists(dir)
+                && Files.notExists(Path.of(options.getOrDefault("dataDir", value)))
+                && Boolean.parseBoolean(options.getOrDefault(OptionTable.DATA_DIR_AUTOCREATE.key(), "true"))) {
+            findings.add(
+                    Finding.warn(option, dir + " does not exist. The server creates it, and starts without data."));
+            return;
+        }
         try {
             FileStore disk = Files.getFileStore(dir);
             double free = (double) disk.getUsableSpace() / Math.max(1, disk.getTotalSpace());
@@ -163,7 +180,7 @@ final class ConfigCheck {
     }
 
     private void checkPurge() {
-        String interval = options.getProperty("autopurge.purgeInterval");
+        String interval = options.get("autopurge.purgeInterval");
         findings.add(
                 interval == null || interval.equals("0")
                         ? Finding.warn(
@@ -190,11 +207,11 @@ final class ConfigCheck {
     }
 
     private void checkCertificate(String option) {
-        String store = options.getProperty(option);
-        if (store == null) {
+        String store = options.getOrDefault(option, "");
+        if (store.isEmpty()) {
             return;
         }
-        String password = options.getProperty(option.replace(".location", ".password"));
+        String password = options.get(option.replace(".location", ".password"));
         @Nullable String problem = Certificates.problemOf(Path.of(store), password, EXPIRY_MIN);
         findings.add(problem == null ? Finding.ok(option, "valid") : Finding.error(option, problem));
     }

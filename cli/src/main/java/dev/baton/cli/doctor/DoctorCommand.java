@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
         name = "doctor",
         description = {
             "Looks for known mistakes.",
-            "With a configuration file it checks this machine: lists, myid, names, ports, disk, certificates, limits.",
+            "With a configuration file it checks options, snapshots and logs as a start of the server does. It also checks this machine: names, ports, disk, certificates, limits.",
             "Without one it compares the running members: lists, numbers, clocks and versions.",
             "With --for apache it lists the znodes that Apache ZooKeeper would delete with this configuration."
         },
@@ -42,6 +42,9 @@ public final class DoctorCommand implements Callable<Integer> {
             description = "Check the data of this machine before Apache ZooKeeper starts on them.")
     private @Nullable NextServer next;
 
+    @Option(names = "--no-data", description = "Do not load the znodes, which needs as much memory as the server.")
+    private boolean noData;
+
     enum NextServer {
         APACHE
     }
@@ -58,14 +61,16 @@ public final class DoctorCommand implements Callable<Integer> {
             if (config == null) {
                 throw new CommandException(ExitCode.USAGE, "Option --for needs the file zoo.cfg of the server.");
             }
-            findings.addAll(new ApacheCheck(config).findings());
+            findings.addAll(new ApacheCheck(config, ServerProcess.find(config)).findings());
         } else if (config == null) {
-            findings.addAll(new EnsembleCheck(EnsembleProbe.run(baton)).findings());
+            findings.addAll(new EnsembleCheck(EnsembleProbe.require(baton)).findings());
         } else {
-            findings.addAll(new ConfigCheck(config).findings());
+            baton.progress().begin("Checking", 0, () -> 0);
+            findings.addAll(new ConfigCheck(config, ServerProcess.find(config)).findings(!noData));
         }
         Table<Finding> table = new Table<Finding>()
                 .column("RESULT", "result", Finding::level)
+                .colour(finding -> finding.level().colour())
                 .column("CHECK", "check", Finding::check)
                 .column("DETAIL", "detail", Finding::detail);
         baton.printer().print(table, findings);

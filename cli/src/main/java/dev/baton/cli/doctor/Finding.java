@@ -1,5 +1,7 @@
 package dev.baton.cli.doctor;
 
+import dev.baton.cli.output.Colour;
+
 /**
  * The result of one check.
  *
@@ -11,7 +13,11 @@ record Finding(Level level, String check, String detail) {
         OK,
         SKIPPED,
         WARN,
-        ERROR
+        ERROR;
+
+        Colour colour() {
+            return this == ERROR ? Colour.RED : this == WARN ? Colour.YELLOW : Colour.NONE;
+        }
     }
 
     static Finding ok(String check, String detail) {

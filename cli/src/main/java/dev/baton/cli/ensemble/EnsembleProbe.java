@@ -1,12 +1,12 @@
 package dev.baton.cli.ensemble;
 
 import dev.baton.cli.BatonCommand;
+import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.ServerQueries.Admin;
 import dev.baton.cli.ensemble.ServerQueries.Answer;
 import dev.baton.cli.ensemble.ServerQueries.Config;
 import dev.baton.cli.ensemble.ServerQueries.Srvr;
 import dev.baton.cli.net.AdminClient;
-import dev.baton.cli.net.ServerAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -108,6 +108,15 @@ public final class EnsembleProbe {
      */
     public static EnsembleState run(BatonCommand baton) throws InterruptedException {
         return run(baton, List.of());
+    }
+
+    /** Returns the state of all members, as {@link #run(BatonCommand)}, but fails if no server listens. */
+    public static EnsembleState require(BatonCommand baton) throws InterruptedException {
+        EnsembleState ensemble = run(baton);
+        if (ensemble.members().stream().noneMatch(MemberState::isAnswering)) {
+            baton.requireListener();
+        }
+        return ensemble;
     }
 
     /** Returns the state of all members, as {@link #run(BatonCommand)}, and of other servers. */

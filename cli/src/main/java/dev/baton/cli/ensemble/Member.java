@@ -1,6 +1,6 @@
 package dev.baton.cli.ensemble;
 
-import dev.baton.cli.net.ServerAddress;
+import dev.baton.cli.ServerAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.baton.cli.ensemble;
 
+import dev.baton.cli.ServerAddress;
 import dev.baton.cli.net.AdminClient;
-import dev.baton.cli.net.ServerAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +50,11 @@ public record MemberState(
     /** Returns whether the member serves clients, and belongs to a quorum unless it is a standalone server. */
     public boolean isServing() {
         return role() != null && !isReadOnly();
+    }
+
+    /** Returns whether the server has answered, with or without a quorum. */
+    public boolean isAnswering() {
+        return !answer.isEmpty() || isWithoutQuorum();
     }
 
     /** Returns whether the member has no quorum. It can still answer reads. */

@@ -2,9 +2,9 @@ package dev.baton.cli.ensemble;
 
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
+import dev.baton.cli.ServerAddress;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.cli.net.FourLetterWord;
-import dev.baton.cli.net.ServerAddress;
 import dev.baton.cli.net.ShortSession;
 import dev.baton.client.AuthInfo;
 import java.io.IOException;

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "lock",
         description = {
-            "Acquires a lock, runs a command, and releases the lock.",
+            "Acquires a lock, runs a command, and releases the lock. While it waits, it names the holder.",
             "The command receives the fencing token in the variable BATON_FENCING_TOKEN. If the lock is lost, it ends."
         },
         footer = {"", "Example:", "  baton lock /locks/backup -- ./backup.sh --full"})
@@ -52,7 +52,7 @@ public final class LockCommand implements Callable<Integer> {
         CountDownLatch released = new CountDownLatch(1);
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(() -> end(running.get(), client::close, released), "baton-lock-signal"));
-        try (LockHandle lock = Mutex.on(client, path).acquire(Duration.ofNanos((long) (waitSeconds * 1e9)))) {
+        try (LockHandle lock = acquire(client)) {
             ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
             builder.environment().put("BATON_FENCING_TOKEN", Long.toString(lock.fencingToken()));
             Process process = builder.start();
@@ -74,6 +74,17 @@ public final class LockCommand implements Callable<Integer> {
             return ExitCode.FAILED;
         } finally {
             released.countDown();
+        }
+    }
+
+    private LockHandle acquire(BatonClient client) throws InterruptedException {
+        Mutex mutex = Mutex.on(client, path);
+        HolderReporter reporter = new HolderReporter(baton, client, path);
+        reporter.start();
+        try {
+            return mutex.acquire(Duration.ofNanos((long) (waitSeconds * 1e9)));
+        } finally {
+            reporter.stop();
         }
     }
 

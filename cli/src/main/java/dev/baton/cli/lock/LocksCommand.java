@@ -117,7 +117,7 @@ public final class LocksCommand implements Callable<Integer> {
                 .field("znode", held -> held.holder().path());
     }
 
-    private static String ago(Instant since) {
+    static String ago(Instant since) {
         long seconds = Math.max(0, Duration.between(since, Instant.now()).toSeconds());
         if (seconds < 120) {
             return seconds + " s";

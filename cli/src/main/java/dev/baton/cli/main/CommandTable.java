@@ -20,7 +20,12 @@ import dev.baton.cli.session.SessionsCommand;
 import dev.baton.cli.shell.CompletionCommand;
 import dev.baton.cli.shell.ShellCommand;
 import dev.baton.cli.status.StatusCommand;
+import dev.baton.cli.znode.DigestCommand;
+import dev.baton.cli.znode.DiskUsageCommand;
 import dev.baton.cli.znode.Ensemble;
+import dev.baton.cli.znode.ExportCommand;
+import dev.baton.cli.znode.FindCommand;
+import dev.baton.cli.znode.ImportCommand;
 import dev.baton.cli.znode.Quotas;
 import dev.baton.cli.znode.Reads;
 import dev.baton.cli.znode.Watches;
@@ -51,6 +56,7 @@ final class CommandTable implements Commands {
         all.put("restart", RestartCommand::new);
         all.put("member", MemberCommand::new);
         all.put("doctor", DoctorCommand::new);
+        all.put("digest", DigestCommand::new);
         all.put("backup", BackupCommand::new);
         all.put("restore", RestoreCommand::new);
         all.put("log", LogCommand::new);
@@ -59,6 +65,10 @@ final class CommandTable implements Commands {
         all.put("console", ConsoleCommand::new);
         all.put("completion", CompletionCommand::new);
         all.put("complete", baton -> new CompletionCommand.Complete(baton, this));
+        all.put("find", FindCommand::new);
+        all.put("du", DiskUsageCommand::new);
+        all.put("export", ExportCommand::new);
+        all.put("import", ImportCommand::new);
         all.put("ls", Reads.Ls::new);
         all.put("get", Reads.Get::new);
         all.put("stat", Reads.StatOf::new);
@@ -121,6 +131,7 @@ final class CommandTable implements Commands {
             return ExitCode.USAGE;
         });
         line.setExecutionExceptionHandler((failure, command, parsed) -> {
+            baton.endProgress();
             command.getErr().println(Failures.messageOf(failure));
             return Failures.exitCode(failure);
         });
@@ -135,7 +146,11 @@ final class CommandTable implements Commands {
 
     @Override
     public int run(BatonCommand baton, String... words) {
-        return parser(baton, words).execute(withOptions(words));
+        try {
+            return parser(baton, words).execute(withOptions(words));
+        } finally {
+            baton.endProgress();
+        }
     }
 
     /** Translates the old forms of ZooKeeper's shell: {@code get PATH watch} and {@code delete PATH VERSION}. */

@@ -20,7 +20,7 @@ public record Leader(MemberState state, List<MemberState> members) {
      * @throws CommandException if no server leads
      */
     public static Leader find(BatonCommand baton) throws InterruptedException {
-        List<MemberState> members = EnsembleProbe.run(baton).members();
+        List<MemberState> members = EnsembleProbe.require(baton).members();
         return MemberState.findLeader(members)
                 .map(state -> new Leader(state, members))
                 .orElseThrow(() -> new CommandException(

@@ -2,8 +2,8 @@ package dev.baton.cli.member;
 
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.Member;
-import dev.baton.cli.net.ServerAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;

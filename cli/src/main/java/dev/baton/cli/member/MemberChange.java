@@ -1,8 +1,8 @@
 package dev.baton.cli.member;
 
+import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
-import dev.baton.cli.net.ServerAddress;
 import dev.baton.server.ensemble.EnsembleMember;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,14 +64,24 @@ record MemberChange(
         if (client == null) {
             return "the line has no port for clients. Add ;2181 to its end.";
         }
-        MemberState state =
-                states.stream().filter(one -> one.isAt(client)).findFirst().orElse(null);
-        MemberState leader =
-                states.stream().filter(MemberState::isLeader).findFirst().orElse(null);
+        MemberState state = stateAt(client, states);
         Member owner = state == null ? null : state.member();
         if (owner != null && (leaving == null || owner.id() != leaving)) {
             return "member " + owner.id() + " serves at " + client + ". Give the new one its own port for clients.";
         }
+        return reasonToWait(states);
+    }
+
+    /** Returns why the new member cannot join yet, or null. Such a reason ends when the member is in sync. */
+    @Nullable
+    String reasonToWait(List<MemberState> states) {
+        ServerAddress client = joining == null ? null : joining.client();
+        if (client == null) {
+            return null;
+        }
+        MemberState state = stateAt(client, states);
+        MemberState leader =
+                states.stream().filter(MemberState::isLeader).findFirst().orElse(null);
         if (state == null || !state.isServing()) {
             return "the new member does not serve at " + client + ". Start it, and wait until it follows the leader.";
         }
@@ -83,6 +93,10 @@ record MemberChange(
                 ? "the new member is not in sync: " + (lag < 0 ? "it has another epoch" : lag + " transactions behind")
                         + "."
                 : null;
+    }
+
+    private static @Nullable MemberState stateAt(ServerAddress client, List<MemberState> states) {
+        return states.stream().filter(one -> one.isAt(client)).findFirst().orElse(null);
     }
 
     /** Refuses a step after which the failure of one member stops writes, unless that was so before. */

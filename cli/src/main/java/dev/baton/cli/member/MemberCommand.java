@@ -3,15 +3,17 @@ package dev.baton.cli.member;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.EnsembleProbe;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
-import dev.baton.cli.net.ServerAddress;
 import dev.baton.cli.output.Table;
 import dev.baton.client.BatonClient;
 import dev.baton.client.Reconfiguration;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,6 +36,13 @@ import picocli.CommandLine.ScopeType;
             "  baton member remove 4"
         })
 public final class MemberCommand implements Callable<Integer> {
+    /** A new member receives the whole data first. */
+    private static final Duration WAIT = Duration.ofMinutes(10);
+
+    private static final long PROBE_MILLIS = 500;
+    private static final String WAIT_HELP =
+            "Wait until the new member can join: 10 minutes, or as long as --timeout says.";
+
     private final BatonCommand baton;
 
     @Option(names = "--dry-run", scope = ScopeType.INHERIT, description = "Only check the step.")
@@ -67,9 +76,11 @@ public final class MemberCommand implements Callable<Integer> {
             name = "add",
             description = "Adds a member. Start it first: it must follow the leader without a vote.",
             footer = {"", "Example:", "  baton member add 'server.4=zk4:2888:3888;2181'"})
-    int add(@Parameters(paramLabel = "MEMBER", description = "Its line of the configuration.") String line)
+    int add(
+            @Option(names = "--wait", description = WAIT_HELP) boolean waits,
+            @Parameters(paramLabel = "MEMBER", description = "Its line of the configuration.") String line)
             throws InterruptedException {
-        return change(null, Member.parse(line));
+        return change(null, Member.parse(line), waits);
     }
 
     /** Replaces a member in one change, so that the ensemble never has fewer members. */
@@ -78,10 +89,11 @@ public final class MemberCommand implements Callable<Integer> {
             description = "Replaces a member by another one in one step. Start the new one first.",
             footer = {"", "Example:", "  baton member replace 2 'server.4=zk4:2888:3888;2181'"})
     int replace(
+            @Option(names = "--wait", description = WAIT_HELP) boolean waits,
             @Parameters(paramLabel = "NUMBER", description = "The member that leaves.") long leaving,
             @Parameters(paramLabel = "MEMBER", description = "The line of the new member.") String line)
             throws InterruptedException {
-        return change(leaving, Member.parse(line));
+        return change(leaving, Member.parse(line), waits);
     }
 
     /** Removes a member. */
@@ -90,21 +102,15 @@ public final class MemberCommand implements Callable<Integer> {
             description = "Removes a member, if the others can still lose one.",
             footer = {"", "Example:", "  baton member remove 4"})
     int remove(@Parameters(paramLabel = "NUMBER") long leaving) throws InterruptedException {
-        return change(leaving, null);
+        return change(leaving, null, false);
     }
 
-    private int change(@Nullable Long leaving, @Nullable Member joining) throws InterruptedException {
+    private int change(@Nullable Long leaving, @Nullable Member joining, boolean waits) throws InterruptedException {
         BatonClient client = baton.client();
         String config = client.getConfig().text();
         List<Member> members = Member.ofConfig(config);
         Member started = joining == null ? null : atReachablePort(joining);
-        ServerAddress address = started == null ? null : started.client();
-        List<MemberState> states = EnsembleProbe.run(baton, address == null ? List.of() : List.of(address))
-                .members();
-        String reason = new MemberChange(members, leaving, started).refusal(states);
-        if (reason != null) {
-            throw new CommandException(ExitCode.FAILED, "Refused: " + reason);
-        }
+        check(new MemberChange(members, leaving, started), waits ? baton.timeout(WAIT) : Duration.ZERO);
         if (dryRun) {
             baton.printNote("This step is safe. It would change the members to:");
             print(new MemberChange(members, leaving, joining).result());
@@ -120,6 +126,28 @@ public final class MemberCommand implements Callable<Integer> {
             baton.printNote("Stop member " + leaving + " now. It has no vote any more.");
         }
         return ExitCode.OK;
+    }
+
+    /** Fails if the step is not safe. Waits only for a new member that is not in sync yet. */
+    private void check(MemberChange change, Duration wait) throws InterruptedException {
+        long start = System.nanoTime();
+        Member joining = change.joining();
+        ServerAddress address = joining == null ? null : joining.client();
+        for (boolean isFirst = true; ; isFirst = false) {
+            List<MemberState> states = EnsembleProbe.run(baton, address == null ? List.of() : List.of(address))
+                    .members();
+            String reason = change.refusal(states);
+            if (reason == null) {
+                return;
+            }
+            if (!reason.equals(change.reasonToWait(states)) || System.nanoTime() - start >= wait.toNanos()) {
+                throw new CommandException(ExitCode.FAILED, "Refused: " + reason);
+            }
+            if (isFirst) {
+                baton.printNote("Waiting up to " + wait.toSeconds() + " s: " + reason);
+            }
+            TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
+        }
     }
 
     /**

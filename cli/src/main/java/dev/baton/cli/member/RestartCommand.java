@@ -62,7 +62,7 @@ public final class RestartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException, IOException {
-        List<MemberState> members = members();
+        List<MemberState> members = membersOf(EnsembleProbe.require(baton));
         members.sort(Comparator.comparing(MemberState::isLeader));
         if (dryRun) {
             members.forEach(member -> baton.printLine(commandOf(member)));

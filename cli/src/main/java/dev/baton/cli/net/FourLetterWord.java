@@ -1,5 +1,6 @@
 package dev.baton.cli.net;
 
+import dev.baton.cli.ServerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -12,16 +12,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Reads JSON into maps and lists. */
-final class Json {
+public final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
 
     private Json() {}
 
     /** Reads an object. */
-    static Map<String, @Nullable Object> readObject(InputStream in) throws IOException {
+    public static Map<String, @Nullable Object> readObject(InputStream in) throws IOException {
         try (JsonParser json = FACTORY.createParser(in)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
-                throw new IOException("the answer is no JSON object");
+                throw new IOException("the text is no JSON object");
             }
             return object(json);
         }

@@ -1,5 +1,6 @@
 package dev.baton.cli.net;
 
+import dev.baton.cli.ServerAddress;
 import dev.baton.client.AuthInfo;
 import dev.baton.data.ErrorCode;
 import dev.baton.wire.io.WireReader;

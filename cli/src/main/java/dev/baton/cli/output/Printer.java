@@ -5,10 +5,13 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
+import dev.baton.cli.config.Terminal;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +20,50 @@ import org.jspecify.annotations.Nullable;
 public final class Printer {
     private final PrintWriter out;
     private final OutputFormat format;
+    private final Terminal terminal;
+    private final boolean allowsColours;
 
+    /** The width of the terminal, or -1 until an output needs it. */
+    private int columns = -1;
+
+    /** Creates a printer for an output that is no terminal. */
     public Printer(PrintWriter out, OutputFormat format) {
+        this(out, format, Terminal.NONE, false);
+    }
+
+    public Printer(PrintWriter out, OutputFormat format, Terminal terminal, boolean allowsColours) {
         this.out = out;
         this.format = format;
+        this.terminal = terminal;
+        this.allowsColours = allowsColours;
+    }
+
+    /** Returns whether the results go to a terminal. */
+    public boolean isTerminal() {
+        return columns() > 0;
+    }
+
+    private int columns() {
+        if (columns < 0) {
+            columns = terminal.columns(Terminal.Stream.OUTPUT);
+        }
+        return columns;
+    }
+
+    private boolean hasColours() {
+        return allowsColours && isTerminal();
+    }
+
+    /** Returns a text in a colour, if the output shows colours. */
+    public String inColour(Colour colour, String text) {
+        return hasColours() ? colour.apply(text) : text;
+    }
+
+    /** Fails if a part of the output is lost. A command that prints much, or without an end, calls this method. */
+    public void checkWritten() throws IOException {
+        if (out.checkError()) {
+            throw new IOException("Cannot write the output: its reader has ended, or the disk is full.");
+        }
     }
 
     public OutputFormat format() {
@@ -32,7 +75,7 @@ public final class Printer {
         List<Map<String, @Nullable Object>> objects =
                 rows.stream().map(table::object).toList();
         switch (format) {
-            case TABLE -> out.print(table.text(rows));
+            case TABLE -> out.print(table.text(rows, columns(), hasColours()));
             case NDJSON -> objects.forEach(object -> out.println(encode(object)));
             case JSON, YAML -> out.println(encode(objects));
         }
@@ -50,6 +93,43 @@ public final class Printer {
         out.flush();
     }
 
+    /** Begins a list whose rows need not fit in memory together. */
+    public Rows rows() throws IOException {
+        return new Rows();
+    }
+
+    /** Prints each row of a list at once. To close it ends the list. */
+    public final class Rows implements Closeable {
+        private final @Nullable JsonGenerator list;
+
+        private Rows() throws IOException {
+            list = format == OutputFormat.JSON || format == OutputFormat.YAML ? generator(out) : null;
+            if (list != null) {
+                list.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET).writeStartArray();
+            }
+        }
+
+        /** Prints a row, as {@link Printer#print(String, Map)} prints a result. */
+        public void add(String text, Map<String, ? extends @Nullable Object> object) throws IOException {
+            if (list == null) {
+                print(text, object);
+            } else {
+                write(list, object);
+            }
+            checkWritten();
+        }
+
+        @Override
+        public void close() throws IOException {
+            if (list != null) {
+                list.writeEndArray();
+                list.close();
+                out.println();
+            }
+            checkWritten();
+        }
+    }
+
     private String encode(Object value) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = generator(text)) {
@@ -60,7 +140,7 @@ public final class Printer {
         return text.toString().stripTrailing();
     }
 
-    private JsonGenerator generator(StringWriter text) throws IOException {
+    private JsonGenerator generator(Writer text) throws IOException {
         if (format == OutputFormat.YAML) {
             return YAMLFactory.builder()
                     .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)

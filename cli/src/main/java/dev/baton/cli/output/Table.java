@@ -1,6 +1,7 @@
 package dev.baton.cli.output;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,8 @@ public final class Table<T> {
     private static final String GAP = "  ";
 
     private final List<Column<T>> columns = new ArrayList<>();
+    private final Map<String, Function<T, Colour>> colours = new HashMap<>();
+    private int columnsMin = Integer.MAX_VALUE;
 
     /**
      * A column.
@@ -47,14 +50,30 @@ public final class Table<T> {
         return this;
     }
 
+    /** Gives each cell of the last added column a colour. */
+    public Table<T> colour(Function<T, Colour> colour) {
+        colours.put(columns.get(columns.size() - 1).key(), colour);
+        return this;
+    }
+
+    /** Lets a narrow terminal leave out the columns that follow, from the right. */
+    public Table<T> optionalColumns() {
+        columnsMin = columns.size();
+        return this;
+    }
+
     Map<String, @Nullable Object> object(T row) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         columns.forEach(column -> object.put(column.key(), column.value().apply(row)));
         return object;
     }
 
-    /** Returns the heading and the rows, with aligned columns. */
-    String text(List<T> rows) {
+    /**
+     * Returns the heading and the rows, with aligned columns.
+     *
+     * @param widthMax the width of the terminal, or 0 for no limit
+     */
+    String text(List<T> rows, int widthMax, boolean hasColours) {
         List<Column<T>> shown =
                 columns.stream().filter(column -> column.title() != null).toList();
         List<List<String>> lines = new ArrayList<>();
@@ -67,15 +86,31 @@ public final class Table<T> {
                 widths[i] = Math.max(widths[i], line.get(i).length());
             }
         }
+        int count = fittingColumns(widths, widthMax);
         StringBuilder out = new StringBuilder();
-        for (List<String> line : lines) {
+        for (int line = 0; line < lines.size(); line++) {
             StringBuilder text = new StringBuilder();
-            for (int i = 0; i < widths.length; i++) {
-                String cell = line.get(i);
-                text.append(cell).append(" ".repeat(widths[i] - cell.length())).append(GAP);
+            for (int i = 0; i < count; i++) {
+                String cell = lines.get(line).get(i);
+                Function<T, Colour> colour =
+                        hasColours && line > 0 ? colours.get(shown.get(i).key()) : null;
+                text.append(
+                        colour == null ? cell : colour.apply(rows.get(line - 1)).apply(cell));
+                text.append(" ".repeat(widths[i] - cell.length())).append(GAP);
             }
             out.append(text.toString().stripTrailing()).append('\n');
         }
         return out.toString();
+    }
+
+    private int fittingColumns(int[] widths, int widthMax) {
+        int width = -GAP.length();
+        for (int i = 0; i < widths.length; i++) {
+            width += GAP.length() + widths[i];
+            if (widthMax > 0 && width > widthMax && i >= columnsMin) {
+                return i;
+            }
+        }
+        return widths.length;
     }
 }

@@ -49,7 +49,7 @@ record SessionInfo(long id, String client, String member, long timeout, long eph
     static List<SessionInfo> ofEnsemble(BatonCommand baton) throws InterruptedException {
         List<SessionInfo> sessions = new ArrayList<>();
         int answers = 0;
-        for (MemberState state : EnsembleProbe.run(baton).members()) {
+        for (MemberState state : EnsembleProbe.require(baton).members()) {
             AdminClient admin = state.admin();
             Member member = state.member();
             String name = member == null ? state.address().toString() : Long.toString(member.id());

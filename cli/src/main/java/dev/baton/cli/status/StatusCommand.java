@@ -1,42 +1,82 @@
 package dev.baton.cli.status;
 
 import dev.baton.cli.BatonCommand;
+import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.ensemble.EnsembleProbe;
 import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
+import dev.baton.cli.output.Colour;
 import dev.baton.cli.output.OutputFormat;
+import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Shows the members of an ensemble. */
 @Command(
         name = "status",
         description = {
             "Shows each member of the ensemble: its role, state, distance from the leader and version.",
-            "Asks the given servers for the other members. Works with Apache ZooKeeper, too."
+            "Asks the given servers for the other members. Works with Apache ZooKeeper, too.",
+            "Ends with 0 if all voters serve, 7 if one is missing, 1 if clients cannot write, 3 if no server answers."
         },
-        footer = {"", "Example:", "  baton status --connect zk1:2181"})
+        footer = {"", "Examples:", "  baton status --connect zk1:2181", "  baton status --watch"})
 public final class StatusCommand implements Callable<Integer> {
     private static final String UNREACHABLE = "UNREACHABLE";
     private static final double GIBIBYTE = 1 << 30;
+    private static final String CLEAR_SCREEN = "\033[H\033[J";
 
     private final BatonCommand baton;
+
+    @Option(
+            names = "--watch",
+            arity = "0..1",
+            fallbackValue = "2",
+            paramLabel = "SECONDS",
+            description = "Repeat the output until Ctrl-C. Default: every 2 seconds.")
+    private @Nullable Double watchSeconds;
 
     public StatusCommand(BatonCommand baton) {
         this.baton = baton;
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws InterruptedException, IOException {
+        if (watchSeconds != null && !(watchSeconds > 0)) {
+            throw new CommandException(ExitCode.USAGE, "Option --watch needs more than 0 seconds.");
+        }
         EnsembleState ensemble = EnsembleProbe.runBriefly(baton, List.of());
+        if (watchSeconds == null) {
+            return print(baton.printer(), ensemble);
+        }
+        while (true) {
+            Printer printer = baton.printer();
+            if (printer.format() == OutputFormat.TABLE) {
+                baton.printLine((printer.isTerminal() ? CLEAR_SCREEN : "\n")
+                        + Instant.now().truncatedTo(ChronoUnit.SECONDS));
+            }
+            print(printer, ensemble);
+            printer.checkWritten();
+            TimeUnit.MILLISECONDS.sleep((long) (watchSeconds * 1000));
+            // With the last list, the probe also finds the members after the given server has ended.
+            ensemble = EnsembleProbe.runBriefly(baton, ensemble.namedMembers());
+        }
+    }
+
+    /** Prints the state, and returns the exit code. */
+    private int print(Printer printer, EnsembleState ensemble) {
         List<MemberState> members = ensemble.members();
         @Nullable
         MemberState leader =
@@ -46,7 +86,9 @@ public final class StatusCommand implements Callable<Integer> {
                 .column("ROLE", "role", MemberState::role)
                 .column("ADDRESS", "address", state -> state.address().toString())
                 .column("STATE", "state", state -> stateIn(ensemble, state))
+                .colour(state -> colourOf(stateIn(ensemble, state)))
                 .column("LAG", "lagTransactions", state -> lagOf(state, leader))
+                .optionalColumns()
                 .column(
                         "SYNC P99",
                         "syncMillisP99",
@@ -61,10 +103,10 @@ public final class StatusCommand implements Callable<Integer> {
                 .column("VERSION", "version", MemberState::version)
                 .field("zxid", state -> state.zxid() < 0 ? null : "0x" + Long.toHexString(state.zxid()))
                 .field("problem", MemberState::problem);
-        baton.printer().print(table, members);
+        printer.print(table, members);
         Health health = Health.of(ensemble);
-        if (baton.printer().format() == OutputFormat.TABLE) {
-            baton.printLine("\n" + health.sentence());
+        if (printer.format() == OutputFormat.TABLE) {
+            baton.printLine("\n" + printer.inColour(health.colour(), health.sentence()));
             for (MemberState state : members) {
                 if (state.neededMembers() != null) {
                     baton.printLine(state.address() + " elects no leader without member " + state.neededMembers()
@@ -86,17 +128,23 @@ public final class StatusCommand implements Callable<Integer> {
     /**
      * Says in one sentence whether the ensemble works.
      *
-     * @param exitCode 0 if clients can write
+     * @param exitCode 0 if clients can write, or 7 if they can although a voter is missing
      */
     record Health(String sentence, int exitCode) {
         private static final String ADD_MISSING = " If a member is missing here, add it to --connect.";
+
+        Colour colour() {
+            return exitCode == ExitCode.OK
+                    ? Colour.NONE
+                    : exitCode == ExitCode.VOTER_MISSING ? Colour.YELLOW : Colour.RED;
+        }
 
         static Health of(EnsembleState ensemble) {
             List<MemberState> members = ensemble.members();
             List<MemberState> serving =
                     members.stream().filter(MemberState::isServing).toList();
             boolean isPartial = ensemble.namedMembers().isEmpty() || ensemble.votersWithoutAddress() > 0;
-            if (members.stream().allMatch(state -> state.answer().isEmpty() && !state.isWithoutQuorum())) {
+            if (members.stream().noneMatch(MemberState::isAnswering)) {
                 return new Health("No server answers.", ExitCode.NOT_CONNECTED);
             }
             if (serving.isEmpty()) {
@@ -124,7 +172,8 @@ public final class StatusCommand implements Callable<Integer> {
                 return new Health(
                         "Clients can write. No server shows the list of members. Give an identity with --auth, or name"
                                 + " all servers with --connect.",
-                        ExitCode.OK);
+                        // Without the list, each server can be a voter.
+                        serving.size() < members.size() ? ExitCode.VOTER_MISSING : ExitCode.OK);
             }
             return ofQuorum(fine, ensemble.voters(), ensemble.servingVoters(), ensemble.votersWithoutAddress());
         }
@@ -140,30 +189,39 @@ public final class StatusCommand implements Callable<Integer> {
         }
 
         private static Health ofQuorum(String fine, long voters, long alive, long unknown) {
+            int exitCode = alive + unknown < voters ? ExitCode.VOTER_MISSING : ExitCode.OK;
             if (unknown > 0) {
                 return new Health(
                         "Clients can write. The addresses of " + unknown + " of " + voters
                                 + " voters are not known. Name all servers with --connect.",
-                        ExitCode.OK);
+                        exitCode);
             }
             long spare = alive - (voters / 2 + 1);
             if (spare < 0) {
                 // A session was created, so the servers that do not answer here answer the others.
                 return new Health(
                         "Clients can write, but only " + alive + " of " + voters + " voters answer this machine.",
-                        ExitCode.OK);
+                        exitCode);
             }
             String rest = spare == 0
                     ? "No member may fail."
                     : spare == 1 ? "One member may fail." : spare + " members may fail.";
             return new Health(
                     (alive == voters ? fine : (voters - alive) + " of " + voters + " voters do not serve. ") + rest,
-                    ExitCode.OK);
+                    exitCode);
         }
     }
 
     private static @Nullable Object idOf(@Nullable Member member) {
         return member == null ? null : (Object) member.id();
+    }
+
+    private static Colour colourOf(String state) {
+        return switch (state) {
+            case "ok" -> Colour.NONE;
+            case "SLOW DISK", "DISK FULL", "NO MEMBER" -> Colour.YELLOW;
+            default -> Colour.RED;
+        };
     }
 
     private static String stateIn(EnsembleState ensemble, MemberState state) {

@@ -53,11 +53,7 @@ public final class Reads {
                 List<String> refused = new ArrayList<>();
                 addChildren(client, client.getChildren(path).names(), path, paths, refused);
                 print(String.join("\n", paths), "paths", paths);
-                if (!refused.isEmpty()) {
-                    throw new CommandException(
-                            ExitCode.NO_RIGHT,
-                            "Insufficient permission : " + String.join("\nInsufficient permission : ", refused));
-                }
+                Subtree.requireNone(refused);
                 return;
             }
             NodeChildren children = client.getChildren(path, watch ? baton.watcher() : null);

@@ -8,12 +8,19 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.DeleteOptions;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.error.NotEmptyException;
+import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
+import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.path.ZnodePath;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Base64;
+import java.util.Deque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -184,20 +191,39 @@ public final class Writes {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) throws InterruptedException, IOException {
             if (dryRun) {
                 int count = client.countDescendants(path) + 1;
                 print("Would delete " + count + " znodes.", "count", count);
             } else if (path.equals(ZnodePath.ROOT)) {
                 for (String child : client.getChildren(path).names()) {
                     if (!child.equals("zookeeper")) {
-                        client.delete(ZnodePath.child(path, child), DeleteOptions.DEFAULT.withChildren());
+                        delete(client, ZnodePath.child(path, child));
                     }
                 }
             } else {
                 // The client accepts a path that does not exist; an operator has probably mistyped it.
                 client.getChildren(path);
-                client.delete(path, DeleteOptions.DEFAULT.withChildren());
+                delete(client, path);
+            }
+        }
+
+        private void delete(BatonClient client, String root) throws InterruptedException, IOException {
+            Deque<OpRequest> childrenFirst = new ArrayDeque<>();
+            Subtree subtree = new Subtree(client, root, false);
+            subtree.show(baton.progress(), "Listing " + root);
+            subtree.walk(
+                    Subtree.ALL_LEVELS,
+                    (node, depth) -> childrenFirst.push(
+                            new dev.baton.wire.op.Delete.Request(node.path(), BatonClient.ANY_VERSION)));
+            subtree.requireComplete();
+            try {
+                BulkWriter.send(client, List.copyOf(childrenFirst), baton.progress(), "Deleting " + root);
+            } catch (NoNodeException | NotEmptyException | OutcomeUnknownException e) {
+                // Another client changes the subtree, or a reply is lost. The method of the client begins anew, but
+                // reports no progress.
+                baton.progress().begin("Deleting the rest of " + root, 0, () -> 0);
+                client.delete(root, DeleteOptions.DEFAULT.withChildren());
             }
         }
     }

@@ -4,6 +4,7 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
 import dev.baton.client.BatonClient;
 import dev.baton.data.Stat;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -19,10 +20,10 @@ abstract class ZnodeCommand implements Callable<Integer> {
         this.baton = baton;
     }
 
-    abstract void run(BatonClient client) throws InterruptedException;
+    abstract void run(BatonClient client) throws InterruptedException, IOException;
 
     @Override
-    public final Integer call() throws InterruptedException {
+    public final Integer call() throws InterruptedException, IOException {
         run(baton.client());
         return ExitCode.OK;
     }

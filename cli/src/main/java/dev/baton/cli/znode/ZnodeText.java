@@ -85,8 +85,13 @@ final class ZnodeText {
      * @throws CommandException for a wrong entry. A znode with less rights than meant could be lost to all clients
      */
     static List<Acl> parseAcl(String text) {
+        return parseAcl(List.of(text.split(",")));
+    }
+
+    /** Parses the entries of an ACL as {@link #list} returns them. Their identities can contain commas. */
+    static List<Acl> parseAcl(List<String> entries) {
         List<Acl> acl = new ArrayList<>();
-        for (String entry : text.split(",")) {
+        for (String entry : entries) {
             int first = entry.indexOf(':');
             int last = entry.lastIndexOf(':');
             if (first < 1 || first == last) {

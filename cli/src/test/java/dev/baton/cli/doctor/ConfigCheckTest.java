@@ -1,12 +1,14 @@
 package dev.baton.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,14 +16,17 @@ class ConfigCheckTest {
     @TempDir
     Path dir;
 
+    private List<Finding> findingsOf(Path file) {
+        return new ConfigCheck(file, new ServerProcess(dir, Map.of(), 0)).findings(true);
+    }
+
     private List<String> errorsOf(String... lines) throws IOException {
         Path file = dir.resolve("zoo.cfg");
         Files.writeString(file, "dataDir=" + dir + "\n" + String.join("\n", lines));
-        return new ConfigCheck(file)
-                .findings().stream()
-                        .filter(finding -> finding.level() == Finding.Level.ERROR)
-                        .map(finding -> finding.check() + ": " + finding.detail())
-                        .toList();
+        return findingsOf(file).stream()
+                .filter(finding -> finding.level() == Finding.Level.ERROR)
+                .map(finding -> finding.check() + ": " + finding.detail())
+                .toList();
     }
 
     @Test
@@ -38,8 +43,8 @@ class ConfigCheckTest {
         Path file = dir.resolve("zoo.cfg");
         Files.writeString(file, "\uFEFFdataDir=" + dir + "\n#");
         Files.write(file, new byte[] {(byte) 0xE4, '\n'}, StandardOpenOption.APPEND);
-        Files.writeString(file, "server.1=127.0.0.1:1:2\n", StandardOpenOption.APPEND);
-        assertThat(new ConfigCheck(file).findings())
+        Files.writeString(file, "server.1=127.0.0.1:1:2\nserver.2=127.0.0.1:3:4\n", StandardOpenOption.APPEND);
+        assertThat(findingsOf(file))
                 .noneMatch(finding -> finding.level() == Finding.Level.ERROR)
                 .anyMatch(finding -> finding.detail().equals("This is member 1."));
     }
@@ -47,17 +52,19 @@ class ConfigCheckTest {
     @Test
     void aNumberWithoutALineIsAnError() throws IOException {
         Files.writeString(dir.resolve("myid"), "9");
-        assertThat(errorsOf("server.1=127.0.0.1:1:2"))
+        assertThat(errorsOf("server.1=127.0.0.1:1:2", "server.2=127.0.0.1:3:4"))
                 .singleElement()
                 .asString()
-                .contains("contains '9'");
+                .contains("no entry server.9 for this server, whose number is 9");
     }
 
     @Test
     void aRepeatedEntryIsAnError() throws IOException {
         Files.writeString(dir.resolve("myid"), "1");
         assertThat(errorsOf("server.1=127.0.0.1:1:2", "server.1=127.0.0.1:3:4"))
-                .containsExactly("file: server.1 is there again on line 3 of " + dir.resolve("zoo.cfg") + ".");
+                .singleElement()
+                .asString()
+                .contains("Option server.1: is on several lines of " + dir.resolve("zoo.cfg") + ": 2, 3.");
     }
 
     @Test
@@ -66,7 +73,7 @@ class ConfigCheckTest {
         assertThat(errorsOf("server.1=127.0.0.1:1:2", "server.2=127.0.0.1:1:4"))
                 .singleElement()
                 .asString()
-                .contains("Member 2 has an address of another member");
+                .contains("server.2: 127.0.0.1:1 is used twice");
     }
 
     @Test
@@ -82,13 +89,55 @@ class ConfigCheckTest {
     void aWrongLineAndAMissingDirectoryAreErrors() throws IOException {
         Path missing = dir.resolve("missing");
         assertThat(errorsOf("server.1=nonsense", "dataLogDir=" + missing))
-                .anyMatch(error -> error.contains("is no member"))
+                .anyMatch(error -> error.contains("server.1: value 'nonsense' is not allowed"))
                 .anyMatch(error -> error.contains(missing + " does not exist"));
     }
 
     @Test
+    void unknownAndIneffectiveOptionsAreWarnings() throws IOException {
+        assertThat(errorsOf("tickTme=100", "ssl.protocol=TLSv1.2")).isEmpty();
+        assertThat(findingsOf(dir.resolve("zoo.cfg")))
+                .filteredOn(finding -> finding.level() == Finding.Level.WARN)
+                .anyMatch(finding -> finding.detail().equals("Option tickTme is not known. Did you mean tickTime?"))
+                .anyMatch(finding -> finding.detail().contains("ssl.protocol: has no effect"));
+    }
+
+    @Test
+    void aCheckBeforeTheFirstStartCreatesNothing() throws IOException {
+        assertThat(errorsOf("dataDir=new")).isEmpty();
+        assertThat(dir.resolve("new")).doesNotExist();
+        assertThat(errorsOf("dataDir=new", "datadir.autocreate=false"))
+                .singleElement()
+                .asString()
+                .contains(dir.resolve("new") + " does not exist");
+    }
+
+    /** A shell stands for the server: its command line has the same words. */
+    @Test
+    void relativePathsBeginInTheDirectoryOfTheRunningServer() throws IOException {
+        assumeTrue(Files.exists(Path.of("/proc/self/cwd")), "only Linux shows the directory of a process");
+        Path file = Files.writeString(dir.resolve("zoo.cfg"), "dataDir=data\ndynamicConfigFile=members\n");
+        Files.writeString(dir.resolve("members"), "server.1=127.0.0.1:1:2\nserver.2=127.0.0.1:3:4\n");
+        Files.writeString(Files.createDirectory(dir.resolve("data")).resolve("myid"), "2");
+        assertThat(ServerProcess.find(file).directory()).isEqualTo(Path.of("").toAbsolutePath());
+        Process server = new ProcessBuilder(
+                        "sh", "-c", "echo; read line", "-Dzookeeper.tickTme=1", "baton-server.jar", "zoo.cfg")
+                .directory(dir.toFile())
+                .start();
+        try {
+            assertThat(server.getInputStream().read()).isEqualTo('\n');
+            assertThat(new ConfigCheck(file, ServerProcess.find(file)).findings(true))
+                    .noneMatch(finding -> finding.level() == Finding.Level.ERROR)
+                    .anyMatch(finding -> finding.detail().equals("This is member 2."))
+                    .anyMatch(finding -> finding.detail().startsWith("Option zookeeper.tickTme is not known."));
+        } finally {
+            server.destroy();
+        }
+    }
+
+    @Test
     void aMissingFileIsAnError() {
-        assertThat(new ConfigCheck(dir.resolve("none")).findings())
+        assertThat(findingsOf(dir.resolve("none")))
                 .singleElement()
                 .extracting(Finding::level)
                 .isEqualTo(Finding.Level.ERROR);

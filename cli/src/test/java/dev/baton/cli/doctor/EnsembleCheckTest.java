@@ -3,11 +3,11 @@ package dev.baton.cli.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
-import dev.baton.cli.net.ServerAddress;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

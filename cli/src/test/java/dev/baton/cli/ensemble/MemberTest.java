@@ -3,7 +3,7 @@ package dev.baton.cli.ensemble;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.baton.cli.net.ServerAddress;
+import dev.baton.cli.ServerAddress;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

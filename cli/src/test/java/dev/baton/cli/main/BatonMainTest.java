@@ -5,14 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.config.Settings;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterWriter;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +86,90 @@ class BatonMainTest {
     void anUnreachableServerIsShown() {
         assertThat(run("status", "--connect", NOWHERE)).isEqualTo(ExitCode.NOT_CONNECTED);
         assertThat(out.toString()).contains(NOWHERE, "UNREACHABLE", "No server answers.");
+    }
+
+    @Test
+    void eachCommandSaysAtOnceThatNoServerListens() {
+        Settings settings = new Settings(
+                Map.of("BATON_CONNECT", NOWHERE, "BATON_ADMIN", "http://" + NOWHERE), Path.of("/nonexistent"));
+        String commands =
+                "status,shell,locks,lock /a -- true,sessions,kick 0x1,leader,leader move,member,doctor,get /a,find,du,"
+                        + "export /a,import -,deleteall /a,restart --rolling --exec true,backup save b.zip,undo /a --at 0x1 --from a";
+        for (String command : commands.split(",", -1)) {
+            out.getBuffer().setLength(0);
+            err.getBuffer().setLength(0);
+            long start = System.nanoTime();
+            assertThat(run(settings, command.split(" "))).as(command).isEqualTo(ExitCode.NOT_CONNECTED);
+            // The timeout is 10 s. ArchiveIT measures whole processes.
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).as(command).isLessThan(Duration.ofSeconds(8));
+            assertThat(out + "" + err).as(command).contains(NOWHERE).containsIgnoringCase("connection refused");
+        }
+    }
+
+    @Test
+    void aTimeoutLetsACommandWaitForTheStartOfAServer() {
+        assertThat(run("get", "/a", "--connect", NOWHERE, "--timeout", "0.2")).isEqualTo(ExitCode.NOT_CONNECTED);
+        assertThat(err.toString()).containsSubsequence("connection refused. Waiting", "within 0.2 s");
+    }
+
+    private String statusAt(int columns, Map<String, String> environment) {
+        out.getBuffer().setLength(0);
+        run(
+                new Settings(environment, Path.of("/nonexistent"), stream -> columns),
+                "status",
+                "--connect",
+                "127.100.100.100:1");
+        return out.toString();
+    }
+
+    @Test
+    void aNarrowTerminalLeavesOutColumnsFromTheRight() {
+        assertThat(statusAt(0, Map.of())).contains("DISK FREE  VERSION\n");
+        assertThat(statusAt(92, Map.of())).contains("DISK FREE  VERSION\n");
+        assertThat(statusAt(91, Map.of())).contains("DISK FREE\n");
+        for (int columns : List.of(58, 20)) {
+            assertThat(statusAt(columns, Map.of())).containsPattern("^MEMBER +ROLE +ADDRESS +STATE +LAG\n");
+        }
+    }
+
+    @Test
+    void onlyATerminalShowsColours() {
+        assertThat(statusAt(80, Map.of())).contains("\033[31mUNREACHABLE\033[0m  -", "\033[31mNo server answers.");
+        assertThat(statusAt(80, Map.of("NO_COLOR", "1"))).doesNotContain("\033");
+        assertThat(statusAt(80, Map.of("TERM", "dumb"))).doesNotContain("\033");
+        assertThat(statusAt(0, Map.of())).doesNotContain("\033");
+    }
+
+    @Test
+    void theStatusRepeatsUntilItsReaderEnds() {
+        Writer reader = new FilterWriter(out) {
+            @Override
+            public void flush() throws IOException {
+                if (out.toString().split("No server answers", -1).length > 3) {
+                    throw new IOException("broken pipe");
+                }
+            }
+        };
+        Settings settings = new Settings(Map.of("BATON_CONNECT", NOWHERE), Path.of("/nonexistent"));
+        BatonMain.run(settings, new PrintWriter(reader), new PrintWriter(err), "status", "--watch", "0.01");
+        assertThat(out.toString().lines())
+                .filteredOn(line -> line.startsWith("MEMBER"))
+                .hasSize(3);
+    }
+
+    @Test
+    void theDigestIsThatOfZooKeeper() {
+        InputStream before = System.in;
+        try {
+            System.setIn(new ByteArrayInputStream("secret\n".getBytes(StandardCharsets.UTF_8)));
+            assertThat(run("digest")).isEqualTo(ExitCode.OK);
+            assertThat(out.toString()).isEqualTo("super:lK75jTNcA+U9vtVEw5vB51mj/w4=\n");
+            assertThat(run("digest")).as("without a password").isEqualTo(ExitCode.USAGE);
+            assertThat(run("digest", "super:secret")).isEqualTo(ExitCode.USAGE);
+            assertThat(err.toString()).doesNotContain("secret");
+        } finally {
+            System.setIn(before);
+        }
     }
 
     @Test

@@ -2,8 +2,8 @@ package dev.baton.cli.member;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.MemberState;
-import dev.baton.cli.net.ServerAddress;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

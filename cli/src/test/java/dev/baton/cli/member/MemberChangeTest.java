@@ -2,9 +2,9 @@ package dev.baton.cli.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
-import dev.baton.cli.net.ServerAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.ServerAddress;
 import dev.baton.cli.config.Settings;
 import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.main.BatonMain;
-import dev.baton.cli.net.ServerAddress;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.server.BatonServer;

@@ -1,9 +1,13 @@
 package dev.baton.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.Writer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +24,13 @@ class PrinterTest {
     private static final List<Server> SERVERS =
             Arrays.asList(new Server("a-long-name", 7L, List.of("x", "y")), new Server("b", null, List.of()));
 
+    private static Printer printer(Writer out, OutputFormat format) {
+        return new Printer(new PrintWriter(out), format);
+    }
+
     private static String print(OutputFormat format) {
         StringWriter out = new StringWriter();
-        new Printer(new PrintWriter(out), format).print(TABLE, SERVERS);
+        printer(out, format).print(TABLE, SERVERS);
         return out.toString();
     }
 
@@ -41,9 +49,41 @@ class PrinterTest {
     @Test
     void aLargeNumberHasNoExponent() {
         StringWriter out = new StringWriter();
-        new Printer(new PrintWriter(out), OutputFormat.NDJSON).print("", Map.of("bytes", 6.7e10));
-        new Printer(new PrintWriter(out), OutputFormat.NDJSON).print("", Map.of("millis", 0.25));
+        printer(out, OutputFormat.NDJSON).print("", Map.of("bytes", 6.7e10));
+        printer(out, OutputFormat.NDJSON).print("", Map.of("millis", 0.25));
         assertThat(out.toString()).isEqualTo("{\"bytes\":67000000000}\n{\"millis\":0.25}\n");
+    }
+
+    @Test
+    void rowsThatArriveOneByOneLookLikeAList() throws IOException {
+        for (OutputFormat format : List.of(OutputFormat.JSON, OutputFormat.NDJSON, OutputFormat.YAML)) {
+            StringWriter out = new StringWriter();
+            try (Printer.Rows rows = printer(out, format).rows()) {
+                for (Server server : SERVERS) {
+                    rows.add("", TABLE.object(server));
+                }
+            }
+            assertThat(out.toString().strip()).isEqualTo(print(format).strip());
+        }
+    }
+
+    @Test
+    void aRowThatCannotBeWrittenIsAFailure() throws IOException {
+        Writer closed = Writer.nullWriter();
+        closed.close();
+        Printer.Rows rows = printer(closed, OutputFormat.NDJSON).rows();
+        assertThatThrownBy(() -> rows.add("", Map.of())).hasMessageContaining("Cannot write the output");
+    }
+
+    @Test
+    void theProgressNamesTheRemainingTime() {
+        assertThat(ProgressLine.text("Saving", 400, 100, Duration.ofSeconds(10)))
+                .isEqualTo("Saving: 25 %, 30 s left");
+        assertThat(ProgressLine.text("Saving", 100, 1, Duration.ofSeconds(10))).isEqualTo("Saving: 1 %, 16 min left");
+        assertThat(ProgressLine.text("Saving", 100, 120, Duration.ofSeconds(10)))
+                .isEqualTo("Saving: 100 %, 0 s left");
+        assertThat(ProgressLine.text("Saving", 100, 0, Duration.ofSeconds(10))).isEqualTo("Saving: 0 %");
+        assertThat(ProgressLine.text("Saving", -1, 5, Duration.ofSeconds(10))).isEqualTo("Saving: for 10 s");
     }
 
     @Test

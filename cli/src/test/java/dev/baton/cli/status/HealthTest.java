@@ -3,10 +3,10 @@ package dev.baton.cli.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
-import dev.baton.cli.net.ServerAddress;
 import dev.baton.cli.status.StatusCommand.Health;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +74,23 @@ class HealthTest {
     void theSpareMemberIsDown() {
         Health health = healthOf(state(1, null), state(2, "follower"), state(3, "leader"));
         assertThat(health.sentence()).isEqualTo("1 of 3 voters do not serve. No member may fail.");
-        assertThat(health.exitCode()).isEqualTo(ExitCode.OK);
+        assertThat(health.exitCode()).isEqualTo(7);
+    }
+
+    @Test
+    void aMissingObserverIsFine() {
+        Member observer = Member.parse("server.4=h4:1:2:observer;3");
+        MemberState missing =
+                new MemberState(new ServerAddress("h4", 3), observer, Map.of(), "refused", Map.of(), null);
+        assertThat(healthOf(state(1, "follower"), state(2, "follower"), state(3, "leader"), missing)
+                        .exitCode())
+                .isEqualTo(ExitCode.OK);
+    }
+
+    @Test
+    void withoutAListEachMissingServerCanBeAVoter() {
+        assertThat(healthOf(state(0, "follower")).exitCode()).isEqualTo(ExitCode.OK);
+        assertThat(healthOf(state(0, "follower"), state(0, null)).exitCode()).isEqualTo(ExitCode.VOTER_MISSING);
     }
 
     /** A firewall can be between this machine and most members. */
@@ -82,7 +98,8 @@ class HealthTest {
     void aFollowerThatServesHasAQuorum() {
         Health health = healthOf(state(1, "follower"), state(2, null), state(3, null));
         assertThat(health)
-                .isEqualTo(new Health("Clients can write, but only 1 of 3 voters answer this machine.", ExitCode.OK));
+                .isEqualTo(new Health(
+                        "Clients can write, but only 1 of 3 voters answer this machine.", ExitCode.VOTER_MISSING));
     }
 
     @Test

@@ -52,9 +52,9 @@ class SourcesTest {
         "recipes, 26292",
         "client-bindings, 503",
         "spring-starter, 7376",
-        "server-core, 25764",
-        "reference-server, 27009",
-        "cli, 8019",
+        "server-core, 25768",
+        "reference-server, 27246",
+        "cli, 9764",
         "testing, 6728",
         "simulation, 16415",
         "benchmarks, 6888"

@@ -245,6 +245,7 @@ class TerminalSessionsIT {
         assertThat(terminal.run("member", "add", ensemble.joining(2))).contains("has a member 2 already");
         assertThat(terminal.run("member", "add", "server.4=127.0.0.1:1:2;1")).contains("does not serve");
         assertThat(terminal.exitCode()).isEqualTo(ExitCode.FAILED);
+        assertThat(terminal.run("member", "add", "--wait", ensemble.joining(2))).startsWith("Refused: ");
     }
 
     /**
@@ -310,7 +311,7 @@ class TerminalSessionsIT {
         assertThat(output)
                 .containsPattern(ensemble.member(leader).connectString() + " +UNREACHABLE")
                 .doesNotContain("Fine.");
-        if (terminal.exitCode() == ExitCode.OK) {
+        if (terminal.exitCode() == ExitCode.VOTER_MISSING) {
             // On a slow machine, another member can lead by now.
             assertThat(output).contains("1 of 3 voters do not serve.", " leader ");
         } else {
@@ -326,7 +327,7 @@ class TerminalSessionsIT {
         await("the state without member 2").atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
             String output = terminal.run(
                     "status", "--timeout", "5", "--connect", ensemble.member(3).connectString());
-            assertThat(terminal.exitCode()).as(output).isZero();
+            assertThat(terminal.exitCode()).as(output).isEqualTo(ExitCode.VOTER_MISSING);
             assertThat(output).containsPattern("(?m)^2 .*UNREACHABLE").contains("No member may fail.");
         });
     }

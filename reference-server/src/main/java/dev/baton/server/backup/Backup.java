@@ -7,6 +7,7 @@ import dev.baton.server.zab.identity.EnsembleRecord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -63,10 +64,17 @@ public record Backup(Path file, Manifest manifest) {
      * @throws StorageException if the member's files are damaged
      */
     public static Backup save(Path dataDir, @Nullable Path logDir, Path target, Instant now) throws IOException {
+        return save(dataDir, logDir, target, now, ProgressListener.NONE);
+    }
+
+    /** Saves a member's data, and reports the progress. */
+    public static Backup save(Path dataDir, @Nullable Path logDir, Path target, Instant now, ProgressListener progress)
+            throws IOException {
         if (!Files.isDirectory(dataDir.resolve("version-2"))) {
             throw new StorageException(dataDir + " is no data directory: it has no subdirectory version-2.");
         }
-        StoredHistory history = logDir == null ? StoredHistory.in(dataDir) : StoredHistory.in(dataDir, logDir);
+        FileProgress files = new FileProgress(progress);
+        StoredHistory history = files.history(dataDir, logDir);
         List<Backup> earlier = List.of();
         if (Files.isDirectory(target)) {
             deleteInterrupted(target, now);
@@ -77,13 +85,14 @@ public record Backup(Path file, Manifest manifest) {
                 : earlier.get(earlier.size() - 1).manifest().lastZxid();
         Path file = fileIn(target, now);
         try {
-            return save(history, covered, dataDir, file, now);
+            return save(history, files, covered, dataDir, file, now);
         } finally {
             Files.deleteIfExists(temporary(file));
         }
     }
 
-    private static Backup save(StoredHistory history, long covered, Path dataDir, Path file, Instant now)
+    private static Backup save(
+            StoredHistory history, FileProgress files, long covered, Path dataDir, Path file, Instant now)
             throws IOException {
         IOException missing = new IOException("There is no complete snapshot in " + dataDir + ".");
         StorageException unusable = null;
@@ -96,7 +105,7 @@ public record Backup(Path file, Manifest manifest) {
             // If a purge deletes files meanwhile, or old logs are missing, a later snapshot is the next choice.
             StoredHistory.Snapshot base = snapshots.get(Math.min(attempt, snapshots.size() - 1));
             try {
-                Manifest manifest = write(history, base, file, now);
+                Manifest manifest = write(history, files, base, file, now);
                 if (history.replacements().equals(replacements)) {
                     publish(temporary(file), file);
                     return new Backup(file, manifest);
@@ -139,23 +148,27 @@ public record Backup(Path file, Manifest manifest) {
      * Saves a snapshot that a server has sent. The backup contains only this state.
      *
      * @param snapshot the content of a snapshot file, which this method does not close
+     * @param bytes the length of the content, or -1 if it is unknown
      * @param zxid transaction at which the server began the snapshot
      * @throws StorageException if the snapshot is incomplete, or if it contains a part of later transactions. Apache's
      *     server sends such snapshots while clients write
      */
-    public static Backup saveSnapshot(InputStream snapshot, long zxid, Path target, Instant now) throws IOException {
+    public static Backup saveSnapshot(
+            InputStream snapshot, long bytes, long zxid, Path target, Instant now, ProgressListener progress)
+            throws IOException {
         Path file = fileIn(target, now);
         SortedMap<String, String> checksums = new TreeMap<>();
         Manifest manifest = new Manifest(now, zxid, zxid, "none", "", checksums);
         try {
             try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(temporary(file)))) {
                 Entry entry = Entry.begin(zip, "snapshot." + Long.toHexString(zxid));
+                progress.begin("Receiving", bytes, entry.out::count);
                 snapshot.transferTo(entry.out);
                 entry.end(checksums);
                 writeManifest(zip, manifest);
             }
             try {
-                verify(temporary(file));
+                verify(temporary(file), progress);
             } catch (StorageException e) {
                 throw new StorageException(
                         "The server has sent a snapshot without one exact state, because clients wrote meanwhile. Try"
@@ -212,14 +225,18 @@ public record Backup(Path file, Manifest manifest) {
         Files.move(complete, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private static Manifest write(StoredHistory history, StoredHistory.Snapshot base, Path file, Instant now)
+    private static Manifest write(
+            StoredHistory history, FileProgress files, StoredHistory.Snapshot base, Path file, Instant now)
             throws IOException {
         SortedMap<String, String> checksums = new TreeMap<>();
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(temporary(file)))) {
             // A member may run on the same machine.
             zip.setLevel(Deflater.BEST_SPEED);
             Entry snapshot = Entry.begin(zip, String.valueOf(base.file().getFileName()));
-            Files.copy(base.file(), snapshot.out);
+            files.begin("Saving", history, base);
+            try (InputStream in = Channels.newInputStream(files.read(base.file()))) {
+                in.transferTo(snapshot.out);
+            }
             snapshot.end(checksums);
             long last = writeLog(history, base.zxid(), zip, checksums);
             EnsembleRecord ensemble = history.ensemble();
@@ -349,7 +366,12 @@ public record Backup(Path file, Manifest manifest) {
      * @throws StorageException if the backup is damaged
      */
     public static PastTree verify(Path file) throws IOException {
-        try (History history = History.open(file, null)) {
+        return verify(file, ProgressListener.NONE);
+    }
+
+    /** Loads the newest state of a backup as {@link #verify(Path)}, and reports the progress. */
+    public static PastTree verify(Path file, ProgressListener progress) throws IOException {
+        try (History history = History.open(file, null, progress)) {
             PastTree tree = history.at(history.range().lastZxid());
             if (tree.digestMismatches() > 0) {
                 throw new StorageException("The data in " + file + " differs from the digests in its log after "

@@ -1,13 +1,17 @@
 package dev.baton.server.backup;
 
+import java.io.IOException;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Calculates the SHA-256 of all bytes that it passes on. */
 final class ChecksumOutput extends DigestOutputStream {
+    private final AtomicLong count = new AtomicLong();
+
     ChecksumOutput(OutputStream out) {
         super(out, newDigest());
     }
@@ -18,6 +22,17 @@ final class ChecksumOutput extends DigestOutputStream {
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK has SHA-256", e);
         }
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+        super.write(bytes, offset, length);
+        count.addAndGet(length);
+    }
+
+    /** Returns how many bytes this stream has received in arrays. Any thread may call this method. */
+    long count() {
+        return count.get();
     }
 
     /** Returns the checksum in hexadecimal. The caller calls this method once, at the end. */

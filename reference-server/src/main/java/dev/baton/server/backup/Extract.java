@@ -4,10 +4,12 @@ import dev.baton.server.storage.StorageException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,12 +21,13 @@ import java.util.zip.ZipInputStream;
 /** The files of a backup in a temporary directory, with correct checksums. */
 record Extract(Path dir, Manifest manifest) implements AutoCloseable {
     /** @throws StorageException if the file is no backup, or a checksum is wrong */
-    static Extract of(Path backup) throws IOException {
+    static Extract of(Path backup, FileProgress files) throws IOException {
         Path dir = Files.createTempDirectory("baton-backup");
         try {
             Files.createDirectory(dir.resolve("version-2"));
             SortedMap<String, String> checksums = new TreeMap<>();
-            try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(backup))) {
+            files.begin("Unpacking", List.of(backup));
+            try (ZipInputStream zip = new ZipInputStream(Channels.newInputStream(files.read(backup)))) {
                 for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                     checksums.put(entry.getName(), extract(zip, dir, entry.getName()));
                 }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ public final class History implements AutoCloseable {
     private final Path source;
     private final StoredHistory stored;
     private final @Nullable Extract extract;
+    private final FileProgress files;
     private final Range range;
 
     /**
@@ -38,11 +40,13 @@ public final class History implements AutoCloseable {
             @Nullable Instant firstTime,
             @Nullable Instant lastTime) {}
 
-    private History(Path source, StoredHistory stored, @Nullable Extract extract) throws IOException {
+    private History(Path source, StoredHistory stored, @Nullable Extract extract, FileProgress files)
+            throws IOException {
         this.source = source;
         this.stored = stored;
         this.extract = extract;
-        this.range = findRange(stored, source);
+        this.files = files;
+        this.range = findRange(stored, source, files);
     }
 
     /**
@@ -52,16 +56,21 @@ public final class History implements AutoCloseable {
      * @param logDir directory of the logs, or null if {@code source} must contain them
      */
     public static History open(Path source, @Nullable Path logDir) throws IOException {
+        return open(source, logDir, ProgressListener.NONE);
+    }
+
+    /** Opens a history that reports the progress of this method, of {@link #zxidAt} and of {@link #at}. */
+    public static History open(Path source, @Nullable Path logDir, ProgressListener progress) throws IOException {
+        FileProgress files = new FileProgress(progress);
         if (Files.isDirectory(source)) {
             if (!Files.isDirectory(source.resolve("version-2"))) {
                 throw new StorageException(source + " is no data directory: it has no subdirectory version-2.");
             }
-            return new History(
-                    source, logDir == null ? StoredHistory.in(source) : StoredHistory.in(source, logDir), null);
+            return new History(source, files.history(source, logDir), null, files);
         }
-        Extract extract = Extract.of(source);
+        Extract extract = Extract.of(source, files);
         try {
-            return new History(source, StoredHistory.in(extract.dir(), extract.dir()), extract);
+            return new History(source, files.history(extract.dir(), extract.dir()), extract, files);
         } catch (IOException | RuntimeException e) {
             extract.close();
             throw e;
@@ -69,11 +78,12 @@ public final class History implements AutoCloseable {
     }
 
     /** Returns the range from the oldest snapshot that the log continues without a gap. */
-    private static Range findRange(StoredHistory stored, Path source) throws IOException {
+    private static Range findRange(StoredHistory stored, Path source, FileProgress files) throws IOException {
         StorageException failure = new StorageException("There is no complete snapshot in " + source + ".");
         for (StoredHistory.Snapshot snapshot : stored.snapshots()) {
             try {
                 RangeReader reader = new RangeReader(snapshot.zxid());
+                files.begin("Reading the log", stored.logFilesAfter(snapshot.zxid()));
                 stored.forEachEntry(snapshot.zxid(), reader::add);
                 return reader.range();
             } catch (StorageException e) {
@@ -133,6 +143,7 @@ public final class History implements AutoCloseable {
                     + ". Use a later backup.");
         }
         Moment moment = new Moment(time.toEpochMilli());
+        files.begin("Finding the time", stored.logFilesAfter(range.snapshotZxid()));
         stored.forEachEntry(range.snapshotZxid(), entry -> {
             moment.add(StoredHistory.zxidOf(entry), StoredHistory.timeOf(entry));
             return true;
@@ -173,6 +184,12 @@ public final class History implements AutoCloseable {
             throw new StorageException("The backup " + source + " contains the states from 0x"
                     + Long.toHexString(range.snapshotZxid()) + " to 0x" + Long.toHexString(range.lastZxid())
                     + ", not 0x" + Long.toHexString(zxid) + ". Use another backup.");
+        }
+        Optional<StoredHistory.Snapshot> base = stored.snapshots().stream()
+                .filter(snapshot -> snapshot.zxid() <= zxid)
+                .reduce((older, newer) -> newer);
+        if (base.isPresent()) {
+            files.begin("Loading", stored, base.get());
         }
         return new PastTree(stored.stateAt(zxid));
     }

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** All znodes after one transaction. */
 public final class PastTree {
+    /** The bytes of a znode in a snapshot besides its path and its data. */
+    private static final long ZNODE_BYTES = 76;
+
     private final StoredHistory.State state;
 
     PastTree(StoredHistory.State state) {
@@ -30,6 +33,11 @@ public final class PastTree {
     /** Returns the number of znodes. */
     public int size() {
         return state.tree().nodeCount();
+    }
+
+    /** Returns about how many bytes a snapshot of this tree has. */
+    public long snapshotBytes() {
+        return state.tree().dataSizeBytes() + size() * ZNODE_BYTES;
     }
 
     /** Returns how often the tree differed from a digest in the log. It is 0 unless the files are damaged. */

@@ -55,6 +55,9 @@ final class Recovery {
     /** The last zxid to replay. If it is set, recovery does not change the files. */
     private long upTo = Long.MAX_VALUE;
 
+    /** Whether {@link #check} runs, which changes no file. */
+    private boolean isCheck;
+
     /** The newest snapshot that was complete once and cannot be read now. */
     private DataDir.@Nullable Numbered damagedSnapshot;
 
@@ -119,6 +122,24 @@ final class Recovery {
         if (opener.delete(dir.initializeMarker())) {
             opener.delete(dir.awaitsDataMarker());
         }
+        return result();
+    }
+
+    /** Returns or throws the same as {@link #run}, but changes no file. A server may run on the directory. */
+    RecoveredState check() throws IOException {
+        isCheck = true;
+        dir.refuseMixedUp();
+        epochs.load();
+        List<DataDir.Numbered> logs = dir.logFiles();
+        if (!loadSnapshot()) {
+            beginEmpty(logs);
+        }
+        replay();
+        checkEnd(logs);
+        return result();
+    }
+
+    private RecoveredState result() throws IOException {
         long epochOfHistory = Zxid.epoch(lastZxid);
         long current = epochs.current(epochOfHistory);
         long accepted = epochs.accepted(Math.max(epochOfHistory, current));
@@ -283,6 +304,9 @@ final class Recovery {
                     "There is no snapshot in " + dir.snapshots() + ", but its file currentEpoch shows"
                             + " that this member had data. Restore the missing files, or remove the whole data directory of"
                             + " this member so that it gets its data from the others.");
+        }
+        if (isCheck) {
+            return;
         }
         if (!options.autocreate() && !opener.exists(dir.initializeMarker())) {
             opener.open(dir.awaitsDataMarker(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)

@@ -58,8 +58,8 @@ public final class StoredHistory {
      * @throws StorageException if there is no log. It is probably in another directory, and without it the history would
      *     lack the newest transactions
      */
-    public static StoredHistory in(Path dataDir) throws IOException {
-        DataDir dir = new DataDir(dataDir, dataDir, FileOpener.REAL);
+    public static StoredHistory in(Path dataDir, FileOpener files) throws IOException {
+        DataDir dir = new DataDir(dataDir, dataDir, files);
         List<DataDir.Numbered> snapshots = dir.snapshotFiles();
         // No log belongs to the snapshot that create() makes.
         long newest = snapshots.isEmpty() ? Zxid.NONE : snapshots.get(0).zxid();
@@ -80,6 +80,11 @@ public final class StoredHistory {
             }
         }
         return whole;
+    }
+
+    /** Returns the log files that can have transactions after a zxid, in their order. */
+    public List<Path> logFilesAfter(long zxid) throws IOException {
+        return dir.logFilesFrom(zxid + 1).stream().map(DataDir.Numbered::path).toList();
     }
 
     /**

@@ -260,7 +260,7 @@ public final class OptionTable {
             "DigestAuthenticationProvider.superDigest",
             OptionType.passwords("user:base64-digest, or empty for no super user"),
             "",
-            "Digest of the super user. A client that authenticates with it passes all access checks.");
+            "Digest of the super user. A client that authenticates with it passes all access checks. The command baton digest prints it.");
     public static final ServerOption<String> DIGEST_ALGORITHM = row(
             "DigestAuthenticationProvider.digestAlg",
             OptionType.digestAlgorithms(),

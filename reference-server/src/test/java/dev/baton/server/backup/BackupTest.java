@@ -120,7 +120,7 @@ class BackupTest {
         }
         StoredHistory.Snapshot newest = snapshots.get(snapshots.size() - 1);
         try (InputStream content = Files.newInputStream(newest.file())) {
-            Backup.saveSnapshot(content, newest.zxid(), backups, NOW);
+            Backup.saveSnapshot(content, -1, newest.zxid(), backups, NOW, ProgressListener.NONE);
         }
         Backup next = Backup.save(data, data, backups, NOW.plusSeconds(3600));
 

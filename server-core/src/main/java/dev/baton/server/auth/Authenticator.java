@@ -147,12 +147,16 @@ public final class Authenticator {
         }
     }
 
-    private Identities withDigest(Identities who, byte[] proof) {
-        String userAndPassword = new String(proof, StandardCharsets.UTF_8);
+    /** Returns the identity {@code user:hash} of the scheme {@code digest} for the text {@code user:password}. */
+    public static String digestIdOf(String userAndPassword, MessageDigest algorithm) {
         int colon = userAndPassword.indexOf(':');
         String user = colon < 0 ? userAndPassword : userAndPassword.substring(0, colon);
-        byte[] hash = digest.digest(userAndPassword.getBytes(StandardCharsets.UTF_8));
-        String id = user + ":" + Base64.getEncoder().encodeToString(hash);
+        byte[] hash = algorithm.digest(userAndPassword.getBytes(StandardCharsets.UTF_8));
+        return user + ":" + Base64.getEncoder().encodeToString(hash);
+    }
+
+    private Identities withDigest(Identities who, byte[] proof) {
+        String id = digestIdOf(new String(proof, StandardCharsets.UTF_8), digest);
         Identities granted = isSuper(id) ? who.withSuper() : who;
         return granted.with(AuthScheme.DIGEST.id(id));
     }

@@ -1,5 +1,10 @@
-package dev.baton.cli.net;
+package dev.baton.cli;
 
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ServerAddress(String host, int port) {
     private static final int DEFAULT_PORT = 2181;
+    private static final int REFUSAL_MILLIS = 500;
 
     /** Parses the servers of a connect string. Ignores its chroot. */
     public static List<ServerAddress> parse(String connectString) {
@@ -39,6 +45,23 @@ public record ServerAddress(String host, int port) {
             servers.add(new ServerAddress(host.startsWith("[") ? host.substring(1, host.length() - 1) : host, port));
         }
         return servers;
+    }
+
+    /** Returns whether each IP address of the host refuses connections to the port. A silent or unknown host does not. */
+    boolean refusesConnections() {
+        try {
+            for (InetAddress address : InetAddress.getAllByName(host)) {
+                try (Socket socket = new Socket()) {
+                    socket.connect(new InetSocketAddress(address, port), REFUSAL_MILLIS);
+                    return false;
+                } catch (ConnectException e) {
+                    // The next address can accept the connection.
+                }
+            }
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     // The methods that records have by default cost a tenth of the time of 'baton status' at their first call.

@@ -1,4 +1,4 @@
-package dev.baton.cli.net;
+package dev.baton.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,0 +1,105 @@
+package dev.baton.cli.doctor;
+
+import dev.baton.server.file.ConfigText;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOption;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a server knows besides its configuration file.
+ *
+ * @param directory the working directory, in which relative paths begin
+ * @param properties the system properties of the command line
+ * @param pid the running server, or 0 if the values are those of this command
+ */
+record ServerProcess(Path directory, Map<String, String> properties, long pid) {
+    private static final Pattern SERVER =
+            Pattern.compile(".*(baton-server.*\\.jar|(BatonServer|QuorumPeer|ZooKeeperServer)Main)");
+    private static final Pattern PROPERTY = Pattern.compile("-D([^=]+)=(.*)");
+
+    /** Returns the server that runs with a file. Only Linux shows it. Otherwise, it is one that would start here. */
+    static ServerProcess find(Path config) {
+        return ProcessHandle.allProcesses()
+                .flatMap(process -> Stream.ofNullable(ifServer(process.pid(), config)))
+                .findFirst()
+                .orElse(new ServerProcess(Path.of("").toAbsolutePath(), Map.of(), 0));
+    }
+
+    private static @Nullable ServerProcess ifServer(long pid, Path config) {
+        Path proc = Path.of("/proc", Long.toString(pid));
+        try {
+            List<String> words = List.of(
+                    new String(Files.readAllBytes(proc.resolve("cmdline")), StandardCharsets.UTF_8).split("\0"));
+            if (words.stream().noneMatch(SERVER.asMatchPredicate())) {
+                return null;
+            }
+            Path directory = proc.resolve("cwd").toRealPath();
+            Map<String, String> properties = new HashMap<>();
+            boolean hasConfig = false;
+            for (String word : words) {
+                Matcher property = PROPERTY.matcher(word);
+                if (property.matches()) {
+                    properties.put(property.group(1), property.group(2));
+                } else if (Files.exists(directory.resolve(word))) {
+                    hasConfig |= Files.isSameFile(directory.resolve(word), config);
+                }
+            }
+            return hasConfig ? new ServerProcess(directory, properties, pid) : null;
+        } catch (IOException | InvalidPathException e) {
+            // The process has ended, or belongs to another user.
+            return null;
+        }
+    }
+
+    /** Returns the value of each option that the file or a property sets, and the entries of members. Paths are absolute. */
+    Map<String, String> options(Path config) throws IOException {
+        Map<String, String> values = new TreeMap<>(Map.of(
+                OptionTable.DATA_DIR.key(), OptionTable.DATA_DIR.defaultValue().toString()));
+        ConfigText.entries(config)
+                .forEach(entry -> values.put(entry.key().replaceFirst("^zookeeper\\.", ""), entry.value()));
+        for (ServerOption<?> option : OptionTable.rows()) {
+            option.properties().stream()
+                    .filter(properties::containsKey)
+                    .findFirst()
+                    .ifPresent(name -> values.put(option.key(), properties.get(name)));
+            if (isPath(option)) {
+                values.computeIfPresent(option.key(), (key, path) -> absolute(path));
+            }
+        }
+        return values;
+    }
+
+    /** Returns the system properties with which a server in any directory reads the same files as this one. */
+    Properties absoluteProperties(Map<String, String> options) {
+        Properties system = new Properties();
+        system.putAll(properties);
+        OptionTable.rows().stream()
+                .filter(option -> isPath(option) && options.containsKey(option.key()))
+                .forEach(option -> system.setProperty(option.property(), options.get(option.key())));
+        return system;
+    }
+
+    private static boolean isPath(ServerOption<?> option) {
+        return option.allowed().startsWith("the path of a ");
+    }
+
+    /** The file of JAAS can also be a URL, or begin with an equals sign. */
+    private String absolute(String path) {
+        return path.isEmpty() || path.startsWith("=") || path.startsWith("file:")
+                ? path
+                : directory.resolve(path).toString();
+    }
+}

@@ -1,0 +1,101 @@
+package dev.baton.cli.output;
+
+import dev.baton.cli.config.Terminal;
+import dev.baton.server.backup.ProgressListener;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Shows the present step of long work in one line of a terminal. Without a terminal, it prints nothing. */
+public final class ProgressLine implements ProgressListener {
+    private static final long REDRAW_MILLIS = 250;
+    private static final String ERASE = "\r\033[K";
+
+    private final PrintWriter err;
+    private final Terminal terminal;
+    private final AtomicReference<@Nullable Drawing> drawing = new AtomicReference<>();
+
+    /** The width of the terminal, or -1 before the first step. */
+    private int columns = -1;
+
+    /** The thread that draws a step: {@code stop} ends it, and it completes {@code erased}. */
+    private record Drawing(CountDownLatch stop, CompletableFuture<Void> erased) {}
+
+    public ProgressLine(PrintWriter err, Terminal terminal) {
+        this.err = err;
+        this.terminal = terminal;
+    }
+
+    /** Returns whether the operator sees the steps. If not, a command need not find the amount of its work. */
+    public boolean isShown() {
+        if (columns < 0) {
+            columns = terminal.columns(Terminal.Stream.ERROR);
+        }
+        return columns > 0;
+    }
+
+    @Override
+    public void begin(String step, long total, LongSupplier done) {
+        end();
+        if (isShown()) {
+            CountDownLatch stop = new CountDownLatch(1);
+            drawing.set(new Drawing(
+                    stop, CompletableFuture.runAsync(() -> draw(step, total, done, stop), ProgressLine::startThread)));
+        }
+    }
+
+    private static void startThread(Runnable task) {
+        Thread thread = new Thread(task, "baton-progress");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Ends the present step, and returns when its line is empty. */
+    public void end() {
+        Drawing last = drawing.getAndSet(null);
+        if (last != null) {
+            last.stop().countDown();
+            last.erased().join();
+        }
+    }
+
+    private void draw(String step, long total, LongSupplier done, CountDownLatch stop) {
+        long start = System.nanoTime();
+        try {
+            do {
+                String text = text(step, total, done.getAsLong(), Duration.ofNanos(System.nanoTime() - start));
+                // The terminal could not erase a line that wraps.
+                write(ERASE + text.substring(0, Math.min(text.length(), columns - 1)));
+            } while (!stop.await(REDRAW_MILLIS, TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        write(ERASE);
+    }
+
+    private void write(String text) {
+        err.print(text);
+        err.flush();
+    }
+
+    /** Returns the line. The remaining time assumes that the step keeps its mean speed. */
+    static String text(String step, long total, long done, Duration elapsed) {
+        if (total <= 0) {
+            return step + ": for " + text(elapsed.toSeconds());
+        }
+        double part = Math.min(1, (double) done / total);
+        String percent = step + ": " + (int) (part * 100) + " %";
+        return done <= 0
+                ? percent
+                : percent + ", " + text((long) Math.ceil(elapsed.toMillis() * (1 - part) / part / 1000)) + " left";
+    }
+
+    private static String text(long seconds) {
+        return seconds < 120 ? seconds + " s" : seconds / 60 + " min";
+    }
+}

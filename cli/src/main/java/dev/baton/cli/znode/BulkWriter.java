@@ -1,0 +1,77 @@
+package dev.baton.cli.znode;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.Transaction;
+import dev.baton.data.Acl;
+import dev.baton.data.CreateMode;
+import dev.baton.server.backup.ProgressListener;
+import dev.baton.wire.io.WireWriter;
+import dev.baton.wire.op.CreateRequest;
+import dev.baton.wire.op.Delete;
+import dev.baton.wire.op.OpRequest;
+import dev.baton.wire.op.SetAcl;
+import dev.baton.wire.op.SetData;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Sends many changes in transactions. For a large tree, single requests would take minutes. */
+public final class BulkWriter {
+    private static final int BATCH_OPS_MAX = 256;
+    private static final int BATCH_BYTES_MAX = 64 * 1024;
+
+    private BulkWriter() {}
+
+    /** Sends requests in their order, and shows this as a step of long work. */
+    public static void send(BatonClient client, List<OpRequest> requests, ProgressListener progress, String step)
+            throws InterruptedException {
+        AtomicLong sent = new AtomicLong();
+        progress.begin(step, requests.size(), sent::get);
+        Transaction batch = client.transaction();
+        int bytes = 0;
+        for (OpRequest request : requests) {
+            int size = sizeOf(request);
+            // A transaction cannot change rights.
+            if (request instanceof SetAcl.Request || batch.size() == BATCH_OPS_MAX || bytes + size > BATCH_BYTES_MAX) {
+                commit(batch);
+                batch = client.transaction();
+                bytes = 0;
+            }
+            bytes += size;
+            sent.incrementAndGet();
+            if (request instanceof CreateRequest create) {
+                batch = batch.create(create.path(), create.data(), optionsOf(create));
+            } else if (request instanceof SetData.Request set) {
+                batch = batch.setData(set.path(), set.data(), set.version());
+            } else if (request instanceof Delete.Request delete) {
+                batch = batch.delete(delete.path(), delete.version());
+            } else if (request instanceof SetAcl.Request set) {
+                List<Acl> acl = Objects.requireNonNull(set.acl(), "the new rights");
+                client.setAcl(set.path(), acl, set.version());
+            }
+        }
+        commit(batch);
+    }
+
+    private static void commit(Transaction batch) throws InterruptedException {
+        if (batch.size() > 0) {
+            batch.commit();
+        }
+    }
+
+    /** Returns about how many bytes a request adds to a transaction. */
+    private static int sizeOf(OpRequest request) {
+        WireWriter out = new WireWriter();
+        request.writeTo(out);
+        return out.toByteArray().length;
+    }
+
+    private static CreateOptions optionsOf(CreateRequest create) {
+        CreateMode mode = Objects.requireNonNull(CreateMode.ofFlag(create.flags()), "the mode of a new znode");
+        CreateOptions options =
+                CreateOptions.of(mode).withAcl(Objects.requireNonNull(create.acl(), "the rights of a new znode"));
+        return mode.isTtl() ? options.withTtl(Duration.ofMillis(create.ttlMillis())) : options;
+    }
+}

@@ -1,0 +1,78 @@
+package dev.baton.cli.znode;
+
+import dev.baton.cli.BatonCommand;
+import dev.baton.cli.CommandException;
+import dev.baton.cli.ExitCode;
+import dev.baton.server.auth.Authenticator;
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Prints the identity for a user and a password. No argument has the password, because other users can see those. */
+@Command(
+        name = "digest",
+        description = {
+            "Prints USER:HASH, the value for DigestAuthenticationProvider.superDigest and for ACLs with the scheme digest.",
+            "Asks for the password, or reads it from the first line of the standard input. Needs no server."
+        },
+        footer = {"", "Examples:", "  baton digest", "  baton digest admin < password.txt"})
+public final class DigestCommand implements Callable<Integer> {
+    private final BatonCommand baton;
+
+    @Parameters(paramLabel = "USER", arity = "0..1", description = "Default: super.")
+    private String user = "super";
+
+    @Option(
+            names = "--algorithm",
+            paramLabel = "NAME",
+            description = "DigestAuthenticationProvider.digestAlg of the servers. Default: SHA1.")
+    private String algorithm = "SHA1";
+
+    public DigestCommand(BatonCommand baton) {
+        this.baton = baton;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (user.isEmpty() || user.contains(":")) {
+            throw new CommandException(ExitCode.USAGE, "Name only the user. The command asks for the password.");
+        }
+        MessageDigest hash;
+        try {
+            hash = MessageDigest.getInstance(algorithm);
+        } catch (NoSuchAlgorithmException e) {
+            throw new CommandException(
+                    ExitCode.USAGE, "Unknown algorithm '" + algorithm + "'. Use SHA1, SHA-256 or SHA3-256.");
+        }
+        String password = readPassword();
+        if (password == null || password.isEmpty()) {
+            throw new CommandException(ExitCode.USAGE, "The password is empty.");
+        }
+        String id = Authenticator.digestIdOf(user + ":" + password, hash);
+        baton.printer().print(id, Map.of("digest", id));
+        return ExitCode.OK;
+    }
+
+    private @Nullable String readPassword() throws IOException {
+        Console console = System.console();
+        if (console == null) {
+            return new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+        }
+        char[] password = console.readPassword("Password of %s: ", user);
+        if (password != null && !Arrays.equals(password, console.readPassword("Again: "))) {
+            throw new CommandException(ExitCode.FAILED, "The two passwords differ.");
+        }
+        return password == null ? null : new String(password);
+    }
+}

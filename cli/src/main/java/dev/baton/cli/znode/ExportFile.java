@@ -1,0 +1,200 @@
+package dev.baton.cli.znode;
+
+import dev.baton.cli.BatonCommand;
+import dev.baton.cli.CommandException;
+import dev.baton.cli.ExitCode;
+import dev.baton.cli.net.Json;
+import dev.baton.cli.output.OutputFormat;
+import dev.baton.cli.output.Printer;
+import dev.baton.data.Acl;
+import dev.baton.data.Stat;
+import dev.baton.server.backup.ZnodeState;
+import dev.baton.server.tree.ZnodeLifetime;
+import dev.baton.wire.path.ZnodePath;
+import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The format of an export. Each line is a JSON object with one znode, parents first. The last line says that the export
+ * is complete, so an import notices a file that lacks its end.
+ */
+public final class ExportFile {
+    private static final String COMPLETE = "complete";
+    private static final Stat NO_STAT = new Stat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+
+    private ExportFile() {}
+
+    /** Returns whether a path is another one or lies below it. */
+    static boolean isWithin(String path, String root) {
+        return root.equals(ZnodePath.ROOT) || path.equals(root) || path.startsWith(root + "/");
+    }
+
+    /** Prints an export. It leaves out ephemeral znodes, which belong to sessions, and those of the server. */
+    public static final class Writer {
+        private final BatonCommand baton;
+        private final Printer printer;
+        private final boolean withAcl;
+        private final boolean hasChroot;
+        private long exported;
+        private long ephemerals;
+
+        /**
+         * Creates a writer.
+         *
+         * @param hasChroot whether the paths lie below a chroot, where {@code /zookeeper} is a znode as any other
+         */
+        public Writer(BatonCommand baton, boolean withAcl, boolean hasChroot) {
+            this.baton = baton;
+            this.printer = baton.printer(OutputFormat.NDJSON);
+            this.withAcl = withAcl;
+            this.hasChroot = hasChroot;
+        }
+
+        /** Prints a znode, after its parent. */
+        public void add(ZnodeState node) throws IOException {
+            if (ZnodeLifetime.of(node.owner()) == ZnodeLifetime.EPHEMERAL) {
+                ephemerals++;
+            } else if (hasChroot || !isWithin(node.path(), "/zookeeper")) {
+                exported++;
+                print(objectOf(node));
+            }
+        }
+
+        private Map<String, @Nullable Object> objectOf(ZnodeState node) {
+            Map<String, @Nullable Object> object = new LinkedHashMap<>();
+            object.put("path", node.path());
+            byte[] data = node.data();
+            String text = data == null ? null : new String(data, StandardCharsets.UTF_8);
+            if (text == null || Arrays.equals(text.getBytes(StandardCharsets.UTF_8), data)) {
+                object.put("data", text);
+            } else {
+                object.put("base64", Base64.getEncoder().encodeToString(data));
+            }
+            if (withAcl) {
+                object.put("acl", ZnodeText.list(node.acl()));
+            }
+            if (ZnodeLifetime.of(node.owner()) == ZnodeLifetime.CONTAINER) {
+                object.put("container", true);
+            } else if (ZnodeLifetime.of(node.owner()) == ZnodeLifetime.TTL) {
+                object.put("ttlMillis", ZnodeLifetime.ttlMillis(node.owner()));
+            }
+            return object;
+        }
+
+        /** Prints the last line. */
+        public void end() throws IOException {
+            print(Map.of(COMPLETE, true));
+            baton.printNote("Exported " + exported + " znodes"
+                    + (ephemerals == 0 ? "." : ", and left out " + ephemerals + " ephemeral ones."));
+        }
+
+        private void print(Map<String, ? extends @Nullable Object> object) throws IOException {
+            printer.print("", object);
+            printer.checkWritten();
+        }
+    }
+
+    /** Reads an export, with one line in memory. */
+    static final class Reader implements Closeable {
+        private final BufferedReader lines;
+        private final @Nullable String target;
+        private @Nullable String root;
+        private long number;
+        private boolean isEnded;
+
+        /** Opens a file. The target is the new path of its first znode, or null for the old one. */
+        Reader(Path file, @Nullable String target) throws IOException {
+            this.lines = Files.newBufferedReader(file);
+            this.target = target;
+        }
+
+        /** Returns the next znode with its new path, or null at the end. Its ACL is empty if the export has none. */
+        @Nullable
+        ZnodeState next() {
+            if (isEnded) {
+                return null;
+            }
+            number++;
+            try {
+                String line = lines.readLine();
+                if (line == null) {
+                    throw new IllegalArgumentException("the export is not complete, because its last line is missing");
+                }
+                Map<String, @Nullable Object> object =
+                        Json.readObject(new ByteArrayInputStream(line.getBytes(StandardCharsets.UTF_8)));
+                if (!object.containsKey(COMPLETE)) {
+                    return znodeOf(object);
+                }
+                if (lines.lines().anyMatch(rest -> !rest.isBlank())) {
+                    throw new IllegalArgumentException("the export ends here, but more lines follow");
+                }
+                isEnded = true;
+                return null;
+            } catch (IOException | IllegalArgumentException | CommandException e) {
+                throw new CommandException(
+                        ExitCode.FAILED, "Line " + number + " of the export is wrong: " + e.getMessage());
+            }
+        }
+
+        private ZnodeState znodeOf(Map<String, @Nullable Object> object) {
+            String path = member(object, "path", String.class);
+            if (path == null || !ZnodePath.isValid(path)) {
+                throw new IllegalArgumentException("it has no valid path");
+            }
+            String text = member(object, "data", String.class);
+            String base64 = member(object, "base64", String.class);
+            byte[] data = base64 != null
+                    ? Base64.getDecoder().decode(base64)
+                    : text == null ? null : text.getBytes(StandardCharsets.UTF_8);
+            List<?> entries = member(object, "acl", List.class);
+            List<Acl> acl = entries == null
+                    ? List.of()
+                    : ZnodeText.parseAcl(entries.stream().map(String::valueOf).toList());
+            Long ttlMillis = member(object, "ttlMillis", Long.class);
+            if (ttlMillis != null && (ttlMillis < 1 || ttlMillis > ZnodeLifetime.TTL_MILLIS_MAX)) {
+                throw new IllegalArgumentException("no znode can have the time to live " + ttlMillis);
+            }
+            long owner = Boolean.TRUE.equals(member(object, "container", Boolean.class))
+                    ? ZnodeLifetime.CONTAINER_OWNER
+                    : ttlMillis == null ? 0 : ZnodeLifetime.ttlOwner(ttlMillis);
+            return new ZnodeState(newPathOf(path), data, acl, NO_STAT, owner);
+        }
+
+        private static <T> @Nullable T member(Map<String, @Nullable Object> object, String name, Class<T> type) {
+            Object value = object.get(name);
+            if (value != null && !type.isInstance(value)) {
+                throw new IllegalArgumentException("'" + name + "' has a value of the wrong type");
+            }
+            return type.cast(value);
+        }
+
+        private String newPathOf(String path) {
+            if (root == null) {
+                root = path;
+            }
+            if (!isWithin(path, root)) {
+                throw new IllegalArgumentException(path + " is not below the first znode, " + root);
+            }
+            if (target == null || path.equals(root)) {
+                return target == null ? path : target;
+            }
+            return ZnodePath.child(target, path.substring(root.equals(ZnodePath.ROOT) ? 1 : root.length() + 1));
+        }
+
+        @Override
+        public void close() throws IOException {
+            lines.close();
+        }
+    }
+}

@@ -1,0 +1,237 @@
+package dev.baton.cli.znode;
+
+import dev.baton.cli.BatonCommand;
+import dev.baton.cli.CommandException;
+import dev.baton.cli.ExitCode;
+import dev.baton.client.BatonClient;
+import dev.baton.client.error.BatonException;
+import dev.baton.client.error.NoAuthException;
+import dev.baton.data.Acl;
+import dev.baton.server.backup.Difference;
+import dev.baton.server.backup.ProgressListener;
+import dev.baton.server.backup.Undo;
+import dev.baton.server.backup.ZnodeState;
+import dev.baton.wire.path.ZnodePath;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Creates the znodes of an export. It reads the file twice, first to check it and then to write, a part at a time. */
+@Command(
+        name = "import",
+        description = {
+            "Creates the znodes of an export with their data and ACLs, and missing parents. Deletes nothing.",
+            "Checks the whole file first. Passes over znodes that are equal already, so you can repeat it."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  baton import --dry-run config.ndjson",
+            "  baton export /config | baton import - /copy"
+        })
+public final class ImportCommand extends ZnodeCommand {
+    private static final int PART_ZNODES_MAX = 256;
+    private static final int PART_BYTES_MAX = 1 << 20;
+    private static final Pattern SEQUENTIAL = Pattern.compile("\\d{10}$");
+
+    @Parameters(index = "0", paramLabel = "FILE", description = "The export, or - for the standard input.")
+    private String file = "";
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "PATH",
+            description = "The new path. Default: the exported one.")
+    private @Nullable String target;
+
+    @Option(
+            names = "--existing",
+            paramLabel = "refuse|keep|overwrite",
+            description = "What to do if a znode exists with other data or another ACL. Default: refuse the import.")
+    private Existing existing = Existing.REFUSE;
+
+    @Option(names = "--dry-run", description = "Only check the file, and count the changes.")
+    private boolean dryRun;
+
+    enum Existing {
+        REFUSE,
+        KEEP,
+        OVERWRITE
+    }
+
+    /** The result of reading the file once. */
+    private static final class Counts {
+        final AtomicLong read = new AtomicLong();
+        long created;
+        long changed;
+        long sequential;
+    }
+
+    public ImportCommand(BatonCommand baton) {
+        super(baton);
+    }
+
+    @Override
+    void run(BatonClient client) throws InterruptedException, IOException {
+        if (target != null && !ZnodePath.isValid(target)) {
+            throw new CommandException(ExitCode.USAGE, "'" + target + "' is no path of a znode.");
+        }
+        if (!file.equals("-") && Files.isRegularFile(Path.of(file))) {
+            importFile(client, Path.of(file));
+            return;
+        }
+        // A pipe has its content only once. Only this user can read the copy.
+        Path copy = Files.createTempFile("baton-import", ".ndjson");
+        try (InputStream in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
+            try (OutputStream out = Files.newOutputStream(copy)) {
+                in.transferTo(out);
+            }
+            importFile(client, copy);
+        } finally {
+            Files.delete(copy);
+        }
+    }
+
+    private void importFile(BatonClient client, Path export) throws InterruptedException, IOException {
+        long total = 0;
+        if (baton.progress().isShown()) {
+            try (Stream<String> lines = Files.lines(export, StandardCharsets.ISO_8859_1)) {
+                total = lines.count();
+            }
+        }
+        Counts counts = pass(client, export, total, false);
+        if (!dryRun) {
+            try {
+                counts = pass(client, export, total, true);
+            } catch (BatonException | CommandException e) {
+                baton.printNote("Stopped. Some of the znodes can be imported already. Run the command again."
+                        + (e instanceof NoAuthException ? " You need the rights that the imported ACLs demand." : ""));
+                throw e;
+            }
+        }
+        long kept = counts.read.get() - counts.created - counts.changed;
+        baton.printer()
+                .print(
+                        (dryRun
+                                        ? "Would create %d znodes, change %d and keep %d."
+                                        : "Created %d znodes, changed %d and kept %d.")
+                                .formatted(counts.created, counts.changed, kept),
+                        new TreeMap<>(Map.of("create", counts.created, "change", counts.changed, "keep", kept)));
+        if (counts.sequential > 0) {
+            baton.printNote(
+                    "Warning: " + counts.sequential + " names end in a sequence number. A new parent counts from"
+                            + " its number of children, so later sequential znodes can sort before them, or collide with them.");
+        }
+    }
+
+    private Counts pass(BatonClient client, Path export, long total, boolean writes)
+            throws InterruptedException, IOException {
+        Counts counts = new Counts();
+        baton.progress().begin(writes ? "Importing" : "Checking", total, counts.read::get);
+        try (ExportFile.Reader reader = new ExportFile.Reader(export, target)) {
+            boolean isNew = false;
+            for (List<ZnodeState> part = nextPart(reader); !part.isEmpty(); part = nextPart(reader)) {
+                if (counts.read.get() == 0) {
+                    String root = part.get(0).path();
+                    isNew = client.exists(root).isEmpty();
+                    if (writes && isNew) {
+                        createIfMissing(client, ZnodePath.parent(root));
+                    }
+                }
+                List<Difference> steps = stepsOf(client, part, isNew);
+                if (writes) {
+                    BulkWriter.send(client, Undo.requests(steps), ProgressListener.NONE, "");
+                }
+                for (Difference step : steps) {
+                    boolean isCreated = step.before() == null;
+                    counts.created += isCreated ? 1 : 0;
+                    counts.changed += isCreated ? 0 : 1;
+                    counts.sequential +=
+                            isCreated && SEQUENTIAL.matcher(step.path()).find() ? 1 : 0;
+                }
+                counts.read.addAndGet(part.size());
+            }
+        }
+        return counts;
+    }
+
+    private static List<ZnodeState> nextPart(ExportFile.Reader reader) {
+        List<ZnodeState> part = new ArrayList<>();
+        int bytes = 0;
+        while (part.size() < PART_ZNODES_MAX && bytes < PART_BYTES_MAX) {
+            ZnodeState node = reader.next();
+            if (node == null) {
+                break;
+            }
+            part.add(node);
+            byte[] data = node.data();
+            bytes += data == null ? 0 : data.length;
+        }
+        return part;
+    }
+
+    /** Creates a persistent znode and its parents. The client's option would create containers. */
+    private static void createIfMissing(BatonClient client, String path) throws InterruptedException {
+        if (!path.equals(ZnodePath.ROOT) && client.exists(path).isEmpty()) {
+            createIfMissing(client, ZnodePath.parent(path));
+            client.create(path, null);
+        }
+    }
+
+    /**
+     * Compares a part with the ensemble, and returns what must change.
+     *
+     * @param isNew whether the whole subtree was missing, which saves the reads
+     */
+    private List<Difference> stepsOf(BatonClient client, List<ZnodeState> part, boolean isNew)
+            throws InterruptedException {
+        List<CompletableFuture<ZnodeState>> answers = isNew
+                ? List.of()
+                : part.stream().map(node -> Subtree.read(client, node.path())).toList();
+        List<Difference> steps = new ArrayList<>();
+        for (int i = 0; i < part.size(); i++) {
+            ZnodeState node = part.get(i);
+            ZnodeState present = isNew ? null : Subtree.await(answers.get(i));
+            List<Acl> acl = !node.acl().isEmpty() ? node.acl() : present == null ? Acl.OPEN : present.acl();
+            ZnodeState wanted = new ZnodeState(node.path(), node.data(), acl, node.stat(), node.owner());
+            if (present == null || mustChange(present, wanted)) {
+                steps.add(new Difference(node.path(), present, wanted));
+            }
+        }
+        return steps;
+    }
+
+    private boolean mustChange(ZnodeState present, ZnodeState wanted) {
+        if (existing == Existing.KEEP) {
+            return false;
+        }
+        if (present.owner() != 0) {
+            throw new CommandException(
+                    ExitCode.FAILED,
+                    "Refused: " + present.path()
+                            + " is ephemeral, and would end with its session. Delete it, or add --existing keep.");
+        }
+        if (existing == Existing.REFUSE && !present.hasContentOf(wanted)) {
+            throw new CommandException(
+                    ExitCode.FAILED,
+                    "Refused: " + present.path()
+                            + " exists with other data or another ACL. Add --existing keep, or --existing overwrite.");
+        }
+        return !present.hasContentOf(wanted);
+    }
+}

@@ -1,0 +1,47 @@
+package dev.baton.server.file;
+
+import dev.baton.server.storage.RecoveredState;
+import dev.baton.server.storage.StorageException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a server would find in its directories at its next start.
+ *
+ * @param refusedSnapshots snapshots that look complete, but which the server cannot use
+ */
+public record RecoveryCheck(RecoveredState state, Set<Path> refusedSnapshots) {
+    /** Only reads. A missing directory is empty, as after the server has created it. */
+    private static final class ReadOnly implements FileOpener {
+        @Override
+        public FileChannel open(Path path, OpenOption... options) {
+            throw new IllegalStateException("a check must not write " + path);
+        }
+
+        @Override
+        public List<Path> list(Path dir) throws IOException {
+            return Files.notExists(dir) ? List.of() : REAL.list(dir);
+        }
+    }
+
+    /**
+     * Runs the recovery of the server without changing a file. A server may run on the directories.
+     *
+     * @return null if a snapshot of the leader is about to replace the files
+     * @throws StorageException if the server would refuse to start
+     */
+    public static @Nullable RecoveryCheck of(FileStorageOptions options) throws IOException {
+        DataDir dir = new DataDir(options.dataDir(), options.logDir(), new ReadOnly());
+        if (!dir.installFiles().isEmpty()) {
+            return null;
+        }
+        Recovery recovery = new Recovery(dir, options, new EpochFiles(dir), new EnsembleFile(dir));
+        return new RecoveryCheck(recovery.check(), recovery.refusedSnapshots());
+    }
+}
