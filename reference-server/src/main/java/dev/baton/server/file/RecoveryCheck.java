@@ -4,7 +4,7 @@ import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +26,11 @@ public record RecoveryCheck(RecoveredState state, Set<Path> refusedSnapshots) {
 
         @Override
         public List<Path> list(Path dir) throws IOException {
-            return Files.notExists(dir) ? List.of() : REAL.list(dir);
+            try {
+                return REAL.list(dir);
+            } catch (NoSuchFileException e) {
+                return List.of();
+            }
         }
     }
 
