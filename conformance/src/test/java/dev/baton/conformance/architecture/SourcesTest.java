@@ -53,7 +53,7 @@ class SourcesTest {
         "client-bindings, 503",
         "spring-starter, 7376",
         "server-core, 25768",
-        "reference-server, 27246",
+        "reference-server, 27250",
         "cli, 9764",
         "testing, 6728",
         "simulation, 16415",
