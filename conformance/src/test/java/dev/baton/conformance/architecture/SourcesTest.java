@@ -52,7 +52,7 @@ class SourcesTest {
         "recipes, 26292",
         "client-bindings, 503",
         "spring-starter, 7376",
-        "server-core, 25768",
+        "server-core, 25799",
         "reference-server, 27250",
         "cli, 9764",
         "testing, 6728",
