@@ -52,9 +52,9 @@ class SourcesTest {
         "recipes, 26107",
         "client-bindings, 503",
         "spring-starter, 7376",
-        "server-core, 25795",
-        "reference-server, 27009",
-        "cli, 8019",
+        "server-core, 25799",
+        "reference-server, 27250",
+        "cli, 9764",
         "testing, 6728",
         "simulation, 16419",
         "benchmarks, 6888"
