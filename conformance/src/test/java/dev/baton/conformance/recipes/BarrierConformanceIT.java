@@ -47,8 +47,8 @@ class BarrierConformanceIT extends RecipeSuite {
         BatonClient client = client(kind);
         DistributedBarrier barrier = DistributedBarrier.on(client, path);
         assertThat(barrier.await(LIMIT)).isTrue();
-        barrier.set();
-        barrier.set();
+        barrier.setBarrier();
+        barrier.setBarrier();
         assertThat(barrier.await(SHORT)).isFalse();
         CompletableFuture<Void> waiting =
                 inTime(DistributedBarrier.on(client(kind), path).awaitAsync(LIMIT));
@@ -59,10 +59,10 @@ class BarrierConformanceIT extends RecipeSuite {
             get(observer(kind).setDataAsync(path, bytes("still set " + i)));
         }
         assertThat(waiting).isNotDone();
-        DistributedBarrier.on(observer(kind), path).remove();
+        DistributedBarrier.on(observer(kind), path).removeBarrier();
         get(waiting);
-        barrier.remove();
-        barrier.set();
+        barrier.removeBarrier();
+        barrier.setBarrier();
         CompletableFuture<Void> atClose = inTime(barrier.awaitAsync(LIMIT));
         client.close();
         assertThatThrownBy(() -> get(atClose)).hasCauseInstanceOf(ClientClosedException.class);
@@ -79,12 +79,12 @@ class BarrierConformanceIT extends RecipeSuite {
         BatonClient client = client(link, LONG_SESSION);
         DistributedBarrier barrier = DistributedBarrier.on(client, path);
         DistributedBarrier others = DistributedBarrier.on(observer(kind), path);
-        others.set();
+        others.setBarrier();
         get(client.syncAsync("/"));
         for (int lost = 0; lost < 160; lost += 20) {
-            CompletableFuture<Void> again = inTime(others.awaitAsync(LIMIT)).thenCompose(gone -> others.setAsync());
+            CompletableFuture<Void> again = inTime(others.awaitAsync(LIMIT)).thenCompose(gone -> others.setBarrierAsync());
             link.cutAfterBytes(Direction.TO_CLIENT, lost);
-            barrier.remove();
+            barrier.removeBarrier();
             get(again);
             assertThat(get(observer(kind).existsAsync(path)))
                     .as("set again, %s", lost)
@@ -162,7 +162,7 @@ class BarrierConformanceIT extends RecipeSuite {
     void waitingSurvivesTheSession(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, BRIEF_SESSION);
-        DistributedBarrier.on(observer(kind), path).set();
+        DistributedBarrier.on(observer(kind), path).setBarrier();
         CompletableFuture<Void> barrier =
                 inTime(DistributedBarrier.on(client, path).awaitAsync(LIMIT));
         DistributedCountDownLatch latch = DistributedCountDownLatch.on(observer(kind), path + "-latch");
@@ -176,7 +176,7 @@ class BarrierConformanceIT extends RecipeSuite {
         loseSession(link, client);
         get(counted);
         assertThat(barrier).isNotDone();
-        DistributedBarrier.on(observer(kind), path).remove();
+        DistributedBarrier.on(observer(kind), path).removeBarrier();
         get(barrier);
     }
 
@@ -190,9 +190,9 @@ class BarrierConformanceIT extends RecipeSuite {
         assertThat(ours.await(SHORT)).isFalse();
         theirs.removeBarrier();
         get(waiting);
-        ours.set();
+        ours.setBarrier();
         assertThat(theirs.waitOnBarrier(100, TimeUnit.MILLISECONDS)).isFalse();
-        ours.remove();
+        ours.removeBarrier();
         assertThat(theirs.waitOnBarrier(60, TimeUnit.SECONDS)).isTrue();
     }
 
@@ -225,7 +225,7 @@ class BarrierConformanceIT extends RecipeSuite {
                 inTime(DistributedCountDownLatch.on(client(kind), path).awaitAsync(LIMIT));
         assertThatThrownBy(() -> latch.countDown()).isInstanceOf(CountNotSetException.class);
         assertThatThrownBy(latch::getCount).isInstanceOf(CountNotSetException.class);
-        DistributedBarrier.on(observer(kind), path + "/below").set();
+        DistributedBarrier.on(observer(kind), path + "/below").setBarrier();
         assertThatThrownBy(() -> latch.countDown()).isInstanceOf(CountNotSetException.class);
         latch.setCount(1);
         assertThat(waiting).isNotDone();

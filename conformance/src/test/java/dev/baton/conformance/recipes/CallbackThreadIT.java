@@ -107,7 +107,7 @@ class CallbackThreadIT extends RecipeSuite {
                 () -> DistributedSemaphore.on(client, path + "/semaphore", 1).acquire(LIMIT));
         calls.put(
                 "barrier",
-                () -> DistributedBarrier.on(client, path + "/barrier").set());
+                () -> DistributedBarrier.on(client, path + "/barrier").setBarrier());
         calls.put(
                 "double barrier",
                 () -> DistributedDoubleBarrier.on(client, path + "/double", 1).enter(LIMIT));

@@ -72,7 +72,7 @@ class MissingChrootIT extends RecipeSuite {
                 client -> get(closing(LeaderLatch.on(client, "/x")).start().elected()));
         all.put("counter", client -> DistributedCounter.on(client, "/x").addAndGet(1));
         all.put("ids", client -> IdAllocator.on(client, "/x").next());
-        all.put("barrier", client -> DistributedBarrier.on(client, "/x").set());
+        all.put("barrier", client -> DistributedBarrier.on(client, "/x").setBarrier());
         all.put(
                 "count-down",
                 client -> DistributedCountDownLatch.on(client, "/x").setCount(1));

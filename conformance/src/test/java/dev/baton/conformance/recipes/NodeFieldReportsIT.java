@@ -63,7 +63,7 @@ class NodeFieldReportsIT extends RecipeSuite {
                 "rate",
                 DistributedRateLimiter.on(client, path, DistributedRateLimiter.Rate.perSecond(10))
                         .acquireAsync(LIMIT));
-        calls.put("barrier set", DistributedBarrier.on(client, path).setAsync());
+        calls.put("barrier set", DistributedBarrier.on(client, path).setBarrierAsync());
         calls.put("barrier", DistributedBarrier.on(client, path).awaitAsync(LIMIT));
         calls.put("double barrier", DistributedDoubleBarrier.on(client, path, 2).enterAsync(LIMIT));
         calls.put("latch", DistributedCountDownLatch.on(client, path).awaitAsync(LIMIT));
@@ -123,7 +123,7 @@ class NodeFieldReportsIT extends RecipeSuite {
     @OnBackEnds
     void noWatchOutlivesWhatIsClosed(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
-        DistributedBarrier.on(client, path).set();
+        DistributedBarrier.on(client, path).setBarrier();
         CompletableFuture<Boolean> waiting = DistributedBarrier.on(client, path).awaitAsync(LIMIT);
         var watching = NodeValue.on(client, path + "/value", DataCodec.utf8()).addListener(value -> {});
         var view = ServiceDiscovery.on(client, path).view("s");

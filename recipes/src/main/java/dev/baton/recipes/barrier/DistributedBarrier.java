@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * DistributedBarrier maintenance = DistributedBarrier.on(client, "/barriers/maintenance");
- * maintenance.set();                                        // one client
+ * maintenance.setBarrier();                                 // one client
  * boolean open = maintenance.await(Duration.ofMinutes(10)); // the others
- * maintenance.remove();
+ * maintenance.removeBarrier();
  * }</pre>
  *
  * <ul>
@@ -55,13 +55,13 @@ public final class DistributedBarrier {
     }
 
     /** Sets the barrier, if it is not set. */
-    public void set() throws InterruptedException {
-        RecipeUtils.await(client, () -> setAsync());
+    public void setBarrier() throws InterruptedException {
+        RecipeUtils.await(client, () -> setBarrierAsync());
     }
 
-    /** Does the same as {@link #set()} and returns a future. */
+    /** Does the same as {@link #setBarrier()} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<Void> setAsync() {
+    public CompletableFuture<Void> setBarrierAsync() {
         CreateOptions options = CreateOptions.of(CreateMode.PERSISTENT).withParents();
         return callbacks.result(RecipeUtils.retry(
                 client.operationTimeout(),
@@ -73,13 +73,13 @@ public final class DistributedBarrier {
      * and sets it again at the same moment, this call can remove the new one. The reason is that a deletion names only
      * the path.
      */
-    public void remove() throws InterruptedException {
-        RecipeUtils.await(client, () -> removeAsync());
+    public void removeBarrier() throws InterruptedException {
+        RecipeUtils.await(client, () -> removeBarrierAsync());
     }
 
-    /** Does the same as {@link #remove()} and returns a future. */
+    /** Does the same as {@link #removeBarrier()} and returns a future. */
     @CheckReturnValue
-    public CompletableFuture<Void> removeAsync() {
+    public CompletableFuture<Void> removeBarrierAsync() {
         AtomicReference<@Nullable Stat> first = new AtomicReference<>();
         return callbacks.result(RecipeUtils.retry(
                 client.operationTimeout(),

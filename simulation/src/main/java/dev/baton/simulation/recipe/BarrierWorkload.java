@@ -36,8 +36,8 @@ final class BarrierWorkload extends RecipeProgram {
             return;
         }
         switch (random.nextInt(5)) {
-            case 0, 1 -> track(now.setAsync());
-            case 2 -> track(now.removeAsync());
+            case 0, 1 -> track(now.setBarrierAsync());
+            case 2 -> track(now.removeBarrierAsync());
             default -> {
                 long asked = recipeWorkloads.historyChecker.lastZxid();
                 boolean wasThere = isThere();
@@ -72,7 +72,7 @@ final class BarrierWorkload extends RecipeProgram {
         DistributedBarrier now = barrier;
         if (now != null) {
             untilSettled(() -> {
-                CompletableFuture<Void> unused = now.removeAsync();
+                CompletableFuture<Void> unused = now.removeBarrierAsync();
             });
         }
     }

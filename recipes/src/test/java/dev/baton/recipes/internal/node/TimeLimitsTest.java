@@ -131,11 +131,11 @@ class TimeLimitsTest {
                 of(
                         "setting a barrier",
                         DeadlineExceededException.class,
-                        c -> DistributedBarrier.on(c, PATH).setAsync()),
+                        c -> DistributedBarrier.on(c, PATH).setBarrierAsync()),
                 of(
                         "removing a barrier",
                         DeadlineExceededException.class,
-                        c -> DistributedBarrier.on(c, PATH).removeAsync()),
+                        c -> DistributedBarrier.on(c, PATH).removeBarrierAsync()),
                 of(
                         "counting down",
                         DeadlineExceededException.class,

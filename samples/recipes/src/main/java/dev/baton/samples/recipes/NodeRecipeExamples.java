@@ -87,9 +87,9 @@ final class NodeRecipeExamples {
     void barrier() throws InterruptedException {
         // tag::barrier[]
         DistributedBarrier maintenance = DistributedBarrier.on(client, "/barriers/maintenance");
-        maintenance.set();
+        maintenance.setBarrier();
         boolean open = maintenance.await(Duration.ofMinutes(10)); // in other clients
-        maintenance.remove();
+        maintenance.removeBarrier();
         // end::barrier[]
     }
 

@@ -106,8 +106,8 @@ final class WithBaton {
     void barrier() throws InterruptedException {
         // tag::barrier[]
         DistributedBarrier barrier = DistributedBarrier.on(client, "/barriers/opening");
-        barrier.set();
-        shop.prepare(barrier::remove);
+        barrier.setBarrier();
+        shop.prepare(barrier::removeBarrier);
         boolean open = barrier.await(Duration.ofMinutes(1));
         // end::barrier[]
         if (!open) {

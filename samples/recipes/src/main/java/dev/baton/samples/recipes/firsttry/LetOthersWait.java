@@ -9,8 +9,8 @@ final class LetOthersWait {
 
     static void run(BatonClient client) throws Exception {
         DistributedBarrier barrier = DistributedBarrier.on(client, "/barriers/a");
-        barrier.set();
-        barrier.remove();
+        barrier.setBarrier();
+        barrier.removeBarrier();
         boolean open = barrier.await(Duration.ofSeconds(10));
         System.out.println(open);
     }

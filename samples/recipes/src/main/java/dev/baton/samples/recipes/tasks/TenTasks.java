@@ -98,9 +98,9 @@ final class TenTasks {
     void barrier() throws InterruptedException {
         // tag::taskBarrier[]
         DistributedBarrier barrier = DistributedBarrier.on(client, "/barriers/migration");
-        barrier.set(); // instances that start now wait below
+        barrier.setBarrier(); // instances that start now wait below
         ledger.log("migrates the schema");
-        barrier.remove();
+        barrier.removeBarrier();
         if (barrier.await(Duration.ofMinutes(5))) { // true when the barrier is removed
             ledger.log("the barrier is open");
         }
