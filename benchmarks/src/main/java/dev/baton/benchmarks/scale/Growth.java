@@ -40,9 +40,12 @@ record Growth(ServerOptions options, Duration warmUp, Duration window, PrintWrit
     private static final int ANSWER_WITHIN_MILLIS = 60_000;
     private static final int WATCHING_SESSIONS = 1000;
     private static final int WARM_UP_CONNECTIONS = 50;
-    private static final long WRITE_EVERY_NANOS = 1_000_000;
+    private static final long WRITE_EVERY_NANOS = 4_000_000;
     private static final byte[] DATA = new byte[100];
     private static final byte[] READ_ROOT = Frames.getData("/");
+
+    /** The observers start with little compilation, because they share the cores with the leader. */
+    private static final List<String> OBSERVER_JVM = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
     void sessions(List<Integer> sizes) throws Exception {
         try (ServerProcess server = ServerProcess.start(ServerKind.BATON, options);
@@ -109,19 +112,20 @@ record Growth(ServerOptions options, Duration warmUp, Duration window, PrintWrit
 
     /** Writes at a constant rate. Under full load, the size of the batches would depend on the number of processes. */
     void observers(List<Integer> sizes, boolean observerMasters) throws Exception {
-        try (var ensemble = EnsembleProcesses.withObservers(options, sizes.get(sizes.size() - 1), observerMasters)) {
-            ensemble.growTo(EnsembleProcesses.VOTERS);
+        try (var ensemble = EnsembleProcesses.withObservers(sizes.get(sizes.size() - 1), observerMasters)) {
+            ensemble.growTo(EnsembleProcesses.VOTERS, options);
             ensemble.awaitServing(READ_ROOT);
             ServerProcess leader = ensemble.member(ensemble.leader());
             BenchNodes.create(leader.port(), WARM_UP_CONNECTIONS);
             LoadRun.measure(leader.port(), warmUpLoad(), lane -> Scripts.writes(lane, DATA.length), leader);
+            var oneAtATime = new LoadSpec(1, 1, 1, Duration.ZERO, warmUp);
             for (int size : sizes) {
-                ensemble.growTo(EnsembleProcesses.VOTERS + size);
+                ensemble.growTo(EnsembleProcesses.VOTERS + size, options.withJvmOptions(OBSERVER_JVM));
                 ensemble.awaitServing(READ_ROOT);
-                writeFor(leader, warmUp);
-                long cpuBefore = leader.cpuNanos();
+                LoadRun.measure(leader.port(), oneAtATime, lane -> Scripts.writes(lane, DATA.length), leader);
+                long cpuBefore = leader.cpuNanosWithoutCompiler();
                 int writes = writeFor(leader, window);
-                double micros = (leader.cpuNanos() - cpuBefore) / 1e3 / writes;
+                double micros = (leader.cpuNanosWithoutCompiler() - cpuBefore) / 1e3 / writes;
                 expect(leader, "zk_synced_observers", observerMasters ? 0 : size);
                 String kind = observerMasters ? "with" : "without";
                 out.println(format(
@@ -135,7 +139,7 @@ record Growth(ServerOptions options, Duration warmUp, Duration window, PrintWrit
         return new LoadSpec(WARM_UP_CONNECTIONS, 1, 1, Duration.ZERO, warmUp);
     }
 
-    /** Sends one write at a time, at most one in each millisecond on average. Returns their number. */
+    /** Sends one write at a time, at most 250 each second. Returns their number. */
     private static int writeFor(ServerProcess server, Duration time) throws IOException {
         byte[] write = Frames.setData(Scripts.ROOT, DATA);
         try (RawConnection connection = RawConnection.open(server.port(), ANSWER_WITHIN_MILLIS)) {

@@ -25,7 +25,6 @@ public final class EnsembleProcesses implements Deployment {
     private static final long PAUSE_NANOS = 20_000_000;
 
     private final ServerKind kind;
-    private final ServerOptions options;
     private final IntFunction<List<String>> configurations;
     private final List<ServerProcess> members = new ArrayList<>();
     private final List<Integer> portsLeaderFirst = new ArrayList<>();
@@ -33,11 +32,9 @@ public final class EnsembleProcesses implements Deployment {
 
     private EnsembleProcesses(
             ServerKind kind,
-            ServerOptions options,
             IntFunction<List<String>> configurations,
             @Nullable PeerFaultProxies links) {
         this.kind = kind;
-        this.options = options;
         this.configurations = configurations;
         this.links = links;
     }
@@ -58,8 +55,8 @@ public final class EnsembleProcesses implements Deployment {
         for (int id = 1; id <= size; id++) {
             configurations.add(configuration(kind, id, ports, links));
         }
-        var ensemble = new EnsembleProcesses(kind, options, id -> configurations.get(id - 1), links);
-        ensemble.growTo(size);
+        var ensemble = new EnsembleProcesses(kind, id -> configurations.get(id - 1), links);
+        ensemble.growTo(size, options);
         return ensemble;
     }
 
@@ -69,7 +66,7 @@ public final class EnsembleProcesses implements Deployment {
      *
      * @param observerMasters whether the followers serve the observers
      */
-    public static EnsembleProcesses withObservers(ServerOptions options, int observers, boolean observerMasters)
+    public static EnsembleProcesses withObservers(int observers, boolean observerMasters)
             throws IOException {
         // Many members share few cores, so the limits tolerate long pauses.
         var lines = new ArrayList<>(List.of("tickTime=2000", "initLimit=10", "syncLimit=5", SECRET));
@@ -80,11 +77,11 @@ public final class EnsembleProcesses implements Deployment {
             String role = id <= VOTERS ? "participant" : "observer";
             lines.add("server.%d=127.0.0.%d:%d:%d:%s".formatted(id, id, Ports.free(), Ports.free(), role));
         }
-        return new EnsembleProcesses(ServerKind.BATON, options, id -> lines, null);
+        return new EnsembleProcesses(ServerKind.BATON, id -> lines, null);
     }
 
     /** Starts configured members in the order of their numbers until {@code size} of them run. */
-    public void growTo(int size) throws IOException {
+    public void growTo(int size, ServerOptions options) throws IOException {
         try {
             for (int id = members.size() + 1; id <= size; id++) {
                 members.add(ServerProcess.start(kind, options, Ports.free(), id, configurations.apply(id)));

@@ -186,6 +186,11 @@ public final class ServerProcess implements Deployment {
         return ProcessFiles.writtenBytes(pid());
     }
 
+    /** Returns the CPU time without that of the JIT compiler, which dominates a short time of light load. */
+    public long cpuNanosWithoutCompiler() throws IOException {
+        return cpuNanos() - ProcessFiles.compilerCpuNanos(pid());
+    }
+
     /** Waits for some time, and returns the share of one core that the process has used meanwhile, in percent. */
     public double cpuPercentDuring(Duration time) throws InterruptedException {
         long cpuBefore = cpuNanos();
