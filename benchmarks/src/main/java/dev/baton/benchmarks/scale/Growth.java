@@ -97,8 +97,12 @@ record Growth(ServerOptions options, Duration warmUp, Duration window, PrintWrit
             int count = 0;
             for (int size : sizes) {
                 try (RawConnection connection = RawConnection.open(server.port(), ANSWER_WITHIN_MILLIS)) {
-                    for (; count < size; count += BenchNodes.GROUP_SIZE) {
-                        connection.call(createGroupFrom(count));
+                    byte[] next = createGroupFrom(count);
+                    while (count < size) {
+                        connection.send(next);
+                        count += BenchNodes.GROUP_SIZE;
+                        next = createGroupFrom(count);
+                        connection.awaitReply();
                     }
                 }
                 server.writtenBytesWhenQuiet();

@@ -31,9 +31,7 @@ public final class EnsembleProcesses implements Deployment {
     private final @Nullable PeerFaultProxies links;
 
     private EnsembleProcesses(
-            ServerKind kind,
-            IntFunction<List<String>> configurations,
-            @Nullable PeerFaultProxies links) {
+            ServerKind kind, IntFunction<List<String>> configurations, @Nullable PeerFaultProxies links) {
         this.kind = kind;
         this.configurations = configurations;
         this.links = links;
@@ -66,8 +64,7 @@ public final class EnsembleProcesses implements Deployment {
      *
      * @param observerMasters whether the followers serve the observers
      */
-    public static EnsembleProcesses withObservers(int observers, boolean observerMasters)
-            throws IOException {
+    public static EnsembleProcesses withObservers(int observers, boolean observerMasters) throws IOException {
         // Many members share few cores, so the limits tolerate long pauses.
         var lines = new ArrayList<>(List.of("tickTime=2000", "initLimit=10", "syncLimit=5", SECRET));
         if (observerMasters) {
