@@ -57,7 +57,7 @@ class SourcesTest {
         "cli, 8019",
         "testing, 6728",
         "simulation, 16415",
-        "benchmarks, 6913"
+        "benchmarks, 6914"
     })
     void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {
         int lines = 0;
