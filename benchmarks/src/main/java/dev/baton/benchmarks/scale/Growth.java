@@ -63,7 +63,7 @@ record Growth(ServerOptions options, Duration warmUp, Duration window, PrintWrit
         }
     }
 
-    /** Gives each watch a path of its own, which needs the most memory. The znodes do not exist. */
+    /** Gives each watch a separate path, which needs the most memory. The znodes do not exist. */
     void watches(List<Integer> sizes) throws Exception {
         try (ServerProcess server = ServerProcess.start(ServerKind.BATON, options);
                 var sessions = new IdleSessions(server.port())) {

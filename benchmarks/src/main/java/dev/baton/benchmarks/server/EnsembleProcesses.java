@@ -59,8 +59,8 @@ public final class EnsembleProcesses implements Deployment {
     }
 
     /**
-     * Configures three voters and some observers of Baton, and starts none of them. Each member has a loopback address
-     * of its own, because all voters use the same {@code observerMasterPort}.
+     * Configures three voters and some observers of Baton, and starts none of them. Each member has a separate loopback
+     * address, because all voters use the same {@code observerMasterPort}.
      *
      * @param observerMasters whether the followers serve the observers
      */
