@@ -53,7 +53,7 @@ class SourcesTest {
         "client-bindings, 503",
         "spring-starter, 7376",
         "server-core, 25795",
-        "reference-server, 27009",
+        "reference-server, 27032",
         "cli, 8019",
         "testing, 6728",
         "simulation, 16415",

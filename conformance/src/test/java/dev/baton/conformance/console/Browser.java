@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.logging.Level;
@@ -22,20 +23,24 @@ import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.openqa.selenium.By;
-import org.openqa.selenium.Dimension;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
 
 /** A headless Chromium that looks at one site at a time. */
 final class Browser implements AutoCloseable {
+    static final int WIDE = 1200;
+    static final int NARROW = 400;
+
     private static final Duration PAGE_MAX = Duration.ofSeconds(60);
     private static final Duration LOAD_MAX = Duration.ofSeconds(10);
     private static final int LOADS = 5;
+    private static final int HEIGHT = 1000;
 
     /** The messages for an HTTP status, and for a change of this machine's network, see {@link #open}. */
     private static final List<String> EXPECTED_ERRORS =
@@ -72,6 +77,7 @@ final class Browser implements AutoCloseable {
     /** @param site the address of the server, without a slash at the end */
     Browser(String site) {
         this(start(), site);
+        screen(WIDE, false);
     }
 
     private Browser(ChromeDriver driver, String site) {
@@ -108,7 +114,6 @@ final class Browser implements AutoCloseable {
                         .usingDriverExecutable(program("chromedriver").orElseThrow())
                         .build(),
                 options);
-        driver.manage().window().setSize(new Dimension(1280, 900));
         driver.manage().timeouts().scriptTimeout(PAGE_MAX.multipliedBy(2));
         return driver;
     }
@@ -152,6 +157,27 @@ final class Browser implements AutoCloseable {
                         + "while (document.title === title) await new Promise(next => setTimeout(next, 10))",
                 page);
         awaitText(text);
+    }
+
+    /** Sets the width of the screen in pixels and its colours, and waits until the page has adapted. */
+    void screen(int width, boolean dark) {
+        driver.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", HEIGHT, "deviceScaleFactor", 1, "mobile", false));
+        Map<String, String> scheme = Map.of("name", "prefers-color-scheme", "value", dark ? "dark" : "light");
+        driver.executeCdpCommand("Emulation.setEmulatedMedia", Map.of("features", List.of(scheme)));
+        run("for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame)");
+    }
+
+    /** Waits until the page has loaded and shown new data. */
+    void awaitReload() {
+        run("const footer = () => document.querySelector('footer').textContent; const before = footer();"
+                + "while (footer() === before) await new Promise(next => setTimeout(next, 50))");
+    }
+
+    /** Sends keys to the element that has the focus. */
+    void press(CharSequence... keys) {
+        new Actions(driver).sendKeys(keys).perform();
     }
 
     void awaitText(String text) {

@@ -2,6 +2,7 @@ package dev.baton.conformance.console;
 
 import static dev.baton.conformance.harness.EnsembleUnderTest.Part.BATON;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
@@ -21,9 +22,11 @@ import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.server.backup.Backup;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +36,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -43,21 +48,26 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.openqa.selenium.Keys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Looks at each page of the console of an ensemble with three members, and at the console of the command line for a
- * server of Apache ZooKeeper. One class has all tests with a browser, whose start takes longer than most tests. With {@code -Dbaton.console.images=docs/images}
- * the test also renews the pictures of the documentation.
+ * server of Apache ZooKeeper. One class has all tests with a browser, whose start takes longer than most tests. The pictures go to {@code target/console}. {@code docs/images} has copies of six of them.
+ * With {@code -Dbaton.full=true}, the test also checks the times that it logs.
  */
 @ExtendWith({Browser.Needed.class, ServerLogs.class})
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleIT {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleIT.class);
-    private static final Path IMAGES = Path.of(System.getProperty("baton.console.images", "target/console"));
+    private static final Path IMAGES = Path.of("target/console");
+    private static final boolean TIMED = Boolean.getBoolean("baton.full");
+    private static final int WAITERS = 50;
+    private static final int ZNODES = 10_000;
     private static final int MARGIN = 8;
     private static final String LOCK = "/locks/ledger";
+    private static final String EVENTS = "Events of the last";
     private static final int VICTIM = 1;
     private static final int LEADER = 3;
 
@@ -89,9 +99,8 @@ class ConsoleIT {
         });
         ensemble.start();
         client = BatonClient.connect(ensemble.member(LEADER).connectString());
-        client.create("/config", "{\"currency\":\"EUR\"}".getBytes(StandardCharsets.UTF_8));
         browser = new Browser("http://127.0.0.1:" + ADMIN_PORTS.get(LEADER - 1));
-        browser.open("now", "Last day");
+        browser.open("now", EVENTS);
     }
 
     @AfterAll
@@ -102,31 +111,154 @@ class ConsoleIT {
     }
 
     @Test
-    @Order(1)
-    void everyPageShowsItsData() throws InterruptedException {
-        try (LockHandle lock = Mutex.on(client, LOCK).acquire(Duration.ofSeconds(30))) {
-            Object paint = browser.run("return performance.getEntriesByName('first-contentful-paint')[0].startTime");
-            LOG.warn("the first view appeared after {} ms", paint);
-            check("now");
-            see("locks", LOCK);
-            see("sessions", "127.0.0.1");
-            see("tree?path=/config", "\"currency\": \"EUR\"");
-            see("slow", "Busiest clients");
-            see("backups", "The last snapshot");
-            see("members", "3 voters, 0 observers.");
-            see("settings", "tickTime");
+    @Order(-2)
+    void everyPageSaysThatItIsEmpty() {
+        browser.awaitText("Fine. One member may fail.");
+        assertThat(browser.text()).contains("since the start of this member").doesNotContain("last day");
+        check("empty-now");
+        Map.of(
+                        "locks", "No client holds a lock or leads.",
+                        "sessions", "in the ensemble",
+                        "tree", "Changed\nnever",
+                        "slow", "No write was slow",
+                        "backups", "There is no backup",
+                        "members", "3 voters",
+                        "settings", "tickTime")
+                .forEach((page, text) -> {
+                    browser.follow(page, text);
+                    check("empty-" + page);
+                });
+    }
+
+    @Test
+    @Order(-1)
+    void everyPageShowsItsDataAlsoOnANarrowScreenAndInTheDark() throws InterruptedException {
+        client.create("/config", text("{\"currency\":\"EUR\"}"));
+        client.create("/orders", text(""));
+        try (BatonClient waiting = BatonClient.connect(ensemble.member(2).connectString());
+                LockHandle lock = Mutex.on(client, LOCK).acquire(Duration.ofSeconds(30))) {
+            List<CompletableFuture<LockHandle>> waiters = new ArrayList<>();
+            for (int i = 0; i < ZNODES; i += ZNODES / WAITERS) {
+                waiters.add(Mutex.on(waiting, LOCK).acquireAsync(Duration.ofMinutes(5)));
+                CompletableFuture.allOf(IntStream.range(i, i + ZNODES / WAITERS)
+                                .mapToObj(order -> client.createAsync("/orders/order-" + order, text("open")))
+                                .toArray(CompletableFuture<?>[]::new))
+                        .join();
+            }
+            see("now", "now", EVENTS);
+            see("50-waiting", "locks?path=" + LOCK, "50 clients wait");
+            browser.awaitReload();
+            assertThat(count(".queue .track i")).as("bars after a reload").isEqualTo(1 + WAITERS);
+            assertThat(count(".queue tbody tr")).isEqualTo(1 + WAITERS);
+            see("sessions", "sessions", "127.0.0.1");
+            see("10000-znodes", "tree?path=/orders", "9,700 more.");
+            see("slow", "slow", "Busiest clients");
+            see("tree", "tree?path=/config", "\"currency\": \"EUR\"");
+            see("backups", "backups", "The last snapshot");
+            see("members", "members", "3 voters, 0 observers.");
+            see("settings", "settings", "tickTime");
             assertThat(lock.isHeld()).isTrue();
+            assertThat(waiters).noneMatch(CompletableFuture::isDone);
         }
     }
 
-    private static void see(String page, String text) {
+    /** Looks at a page on a wide screen, on a dark one, and on a narrow one. */
+    private static void see(String name, String page, String text) {
         browser.follow(page, text);
-        check(page);
+        check(name);
+        browser.screen(Browser.WIDE, true);
+        check(name + "-dark");
+        browser.screen(Browser.NARROW, false);
+        check(name + "-400");
+        browser.screen(Browser.WIDE, false);
     }
 
-    private static void check(String page) {
-        assertThat(browser.errors()).as(page).isEmpty();
-        browser.save(IMAGES.resolve("console-" + page.replaceAll("\\?.*", "") + ".png"));
+    /** Writes a picture. No button and no value may be outside of the screen, and no short part of a path may break. */
+    private static void check(String name) {
+        browser.save(IMAGES.resolve("console-" + name + ".png"));
+        assertThat(browser.errors()).as(name).isEmpty();
+        assertThat(browser.run("const box = (one) => one.getBoundingClientRect();"
+                        + "const outside = [...document.querySelectorAll('td, button, figure')].filter(one => box(one).right > innerWidth);"
+                        + "const broken = [...document.querySelectorAll('.part')].filter(one => one.textContent.length < 20 && box(one).height > 20);"
+                        + "return [...outside, ...broken].map(one => one.textContent).join()"))
+                .as(name)
+                .isEqualTo("");
+    }
+
+    private static long count(String selector) {
+        return (Long) browser.run("return document.querySelectorAll(arguments[0]).length", selector);
+    }
+
+    /** The server forbids caches, so each load fetches all files. The first one also warms up the server. */
+    @Test
+    @Order(1)
+    void theFirstViewIsSmallAndFast() {
+        long fastest = Long.MAX_VALUE;
+        for (int load = 0; load < 3; load++) {
+            browser.open("now", EVENTS);
+            List<?> measured = (List<?>) browser.run("const shown = performance.getEntriesByName('view')[0].startTime;"
+                    + "const loaded = performance.getEntries().filter(one => one.startTime < shown);"
+                    + "return [Math.round(shown), loaded.reduce((sum, one) => sum + (one.transferSize ?? 0), 0)]");
+            LOG.warn("the first view took {} ms and {} bytes", measured.get(0), measured.get(1));
+            assertThat((Long) measured.get(1)).isBetween(20_000L, 150_000L);
+            fastest = Math.min(fastest, (Long) measured.get(0));
+        }
+        if (TIMED) {
+            assertThat(fastest).isLessThan(300);
+        }
+    }
+
+    @Test
+    @Order(1)
+    void theKeyboardReachesMatchesAndCurves() {
+        browser.open("tree?path=/orders", "9,700 more.");
+        browser.press("/", "order-999", Keys.ENTER, Keys.ARROW_DOWN, Keys.ARROW_DOWN, Keys.ARROW_DOWN, Keys.ARROW_UP);
+        assertThat(browser.run("return document.activeElement.textContent")).isEqualTo("order-9990");
+        browser.press("/", Keys.END, "7", Keys.ENTER);
+        browser.awaitText("baton get -s /orders/order-9997");
+        browser.follow("now", EVENTS);
+        browser.run("document.querySelector('.plot').focus()");
+        browser.press(Keys.ARROW_LEFT);
+        browser.awaitText("values at ");
+        assertThat(browser.errors()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @Order(1)
+    @CsvSource({
+        "a__lock__01 b__lock__02, lock",
+        "a__lock__01 b__rlock__02, read-write lock",
+        "a-__WRIT__01, read-write lock"
+    })
+    void theNamesOfTheZnodesShowTheKindOfALock(String names, String kind) {
+        assertThat(browser.run("return (await import('/console/queues.js')).kindOf(arguments[0].split(' '))", names))
+                .isEqualTo(kind);
+    }
+
+    /** Each change is a time in seconds, a member, its state and its leader. Member 1 shows the gap near the second 100. */
+    @ParameterizedTest
+    @Order(1)
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "a leader hangs | 90 3 lost, 100 1 election, 100 2 election, 101 2 leading 2, 102 1 following 2 | 90-102",
+                "a follower dies | 100 2 lost | none",
+                "no quorum is left | 50 2 lost, 100 3 lost, 100 1 election | 100-200",
+                "a leader is only slow | 98 3 lost, 101 3 returned | 98-101",
+                "the others report nothing | 100 3 lost, 100 1 election, 103 1 following 2 | 100-103"
+            })
+    void theChangesOfStateShowTheGapInWrites(String what, String changes, String gap) {
+        assertThat(browser.run(
+                        "const {failOver} = await import('/console/states.js');"
+                                + "const all = ['1 1 following 3', ...arguments[0].split(', ')].map(one => one.split(' '));"
+                                + "const ids = [1, 2, 3];"
+                                + "const members = ids.map(id => ({id, changes: all.filter(one => +one[1] === id)"
+                                + ".map(([time, , state, leader]) => ({time: time * 1000, state, leader: +(leader ?? -1)}))}));"
+                                + "const {gap} = failOver({now: 200000, members}, {ids, voters: ids, self: 1}, 100000);"
+                                + "return gap ? `${gap.from / 1000}-${gap.to / 1000}` : 'none'",
+                        changes))
+                .as(what)
+                .isEqualTo(gap);
     }
 
     /** The state of an ensemble in the form of the admin commands, and the first sentence about it. */
@@ -171,7 +303,7 @@ class ConsoleIT {
     })
     void aChangeShowsTheLinesThatDiffer(String before, String after, String expected) {
         assertThat(browser.run(
-                        "const {difference} = await import('/console/difference.js');"
+                        "const {difference} = await import('/console/history.js');"
                                 + "const signs = {same: ' ', removed: '-', added: '+', gap: ''};"
                                 + "const lines = text => text.replaceAll(' ', '\\n');"
                                 + "return difference(lines(arguments[0]), lines(arguments[1]))"
@@ -383,6 +515,7 @@ class ConsoleIT {
                 Browser local = browser.at("http://127.0.0.1:" + port);
                 local.open(
                         "tree?path=/apache&history", "The servers of this ensemble have no command for the history.");
+                local.follow("now", "The curves need a leader of Baton");
                 local.follow("backups", "The servers of this ensemble have no list of backups.");
                 local.follow("locks", path);
                 local.click("Release …");
@@ -397,13 +530,140 @@ class ConsoleIT {
         }
     }
 
+    private static String adminOf(int member) {
+        return "http://127.0.0.1:" + ADMIN_PORTS.get(member - 1);
+    }
+
+    /** Looks from a follower, which knows the figures and the loss of the others only from the leader. */
     @Test
     @Order(4)
-    void aKilledMemberIsTheFirstThingToSee() {
-        browser.open("now", "Last day");
-        ensemble.kill(VICTIM);
-        browser.awaitText("Member 1 is missing. No other member may fail.");
-        assertThat(browser.errors()).isEmpty();
-        browser.save(IMAGES.resolve("console-fault.png"));
+    void aMemberThatDiesUnderLoadIsInTheTopologyTheEventsAndTheCurves() throws InterruptedException {
+        Browser follower = browser.at(adminOf(ensemble.leader().orElseThrow() == 2 ? 3 : 2));
+        AtomicBoolean loaded = new AtomicBoolean(true);
+        try (BatonClient second = BatonClient.connect(ensemble.member(2).connectString())) {
+            load(second, loaded);
+            load(client, loaded);
+            follower.open("now", EVENTS);
+            await("a value of the victim")
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> count("#connections-1:not([value=''])") == 1);
+            browser.screen(Browser.WIDE, true);
+            check("three-members-dark");
+            browser.screen(Browser.WIDE, false);
+            long begun = System.nanoTime();
+            ensemble.kill(VICTIM);
+            follower.awaitText("Member 1 is missing. No other member may fail.");
+            follower.awaitText("ost member 1");
+            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
+            LOG.warn("the console showed the dead member after {} ms", millis);
+            assertThat(count(".topology .missing[data-member='1']")).isOne();
+            if (TIMED) {
+                assertThat(millis).isLessThan(3_000);
+            }
+            await("the next value")
+                    .atMost(Duration.ofMinutes(1))
+                    .pollInterval(Duration.ofMillis(500))
+                    .untilAsserted(ConsoleIT::curvesEndWithTheMetrics);
+            check("dead-member");
+        } finally {
+            loaded.set(false);
+        }
+        for (String page : List.of("locks", "sessions", "tree", "slow", "backups", "members", "settings")) {
+            follower.follow(page, "");
+            check("dead-member-" + page);
+        }
+    }
+
+    /** Writes and reads 50 times a second until the flag is off. A request may fail while a member dies. */
+    private static void load(BatonClient user, AtomicBoolean on) {
+        if (on.get()) {
+            var unused = user.setDataAsync("/orders", text("load"))
+                    .thenCompose(written -> user.getDataAsync("/orders"))
+                    .whenCompleteAsync(
+                            (read, failure) -> load(user, on),
+                            CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS));
+        }
+    }
+
+    /** Compares the end of each line, and the table below it, with the metrics of its member. */
+    private static void curvesEndWithTheMetrics() throws IOException {
+        record Figure(String name, int curve, int place, int count, String metric, double unit) {}
+        List<Figure> figures = List.of(
+                new Figure("requests_per_second", 0, 0, 1, "baton_recent_requests_per_second", 1),
+                new Figure("write_p99_millis", 1, 0, 2, "baton_recent_p99_seconds{of=\"write\"}", 1000),
+                new Figure("read_p99_millis", 1, 1, 2, "baton_recent_p99_seconds{of=\"read\"}", 1000),
+                new Figure("sync_p99_millis", 2, 0, 1, "baton_recent_p99_seconds{of=\"sync\"}", 1000),
+                new Figure("connections", 3, 0, 1, "num_alive_connections", 1));
+        for (int member = 1; member <= 3; member++) {
+            String metrics = member == VICTIM ? "" : metricsOf(member);
+            for (Figure figure : figures) {
+                List<?> shown = (List<?>) browser.run(
+                        "return [document.querySelectorAll('.plot')[arguments[0]].plot.data[arguments[1]].at(-1) ?? '',"
+                                + "document.getElementById(arguments[2]).value].map(String)",
+                        figure.curve(),
+                        1 + (member - 1) * figure.count() + figure.place(),
+                        figure.name() + "-" + member);
+                assertThat(shown.get(1)).as("table and line of " + figure).isEqualTo(shown.get(0));
+                String last = (String) shown.get(0);
+                assertThat(last.isEmpty())
+                        .as(figure + " of member " + member + " is missing")
+                        .isEqualTo(member == VICTIM);
+                if (member != VICTIM) {
+                    String line = metrics.lines()
+                            .filter(one -> one.startsWith(figure.metric() + " "))
+                            .findFirst()
+                            .orElseThrow();
+                    double expected =
+                            Double.parseDouble(line.substring(figure.metric().length())) * figure.unit();
+                    assertThat(Double.parseDouble(last)).as(line).isCloseTo(expected, within(1e-6));
+                }
+            }
+        }
+    }
+
+    private static String metricsOf(int member) throws IOException {
+        try (InputStream in = URI.create(adminOf(member) + "/metrics").toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    @Order(5)
+    void anEventOpensItsFailOverAndAMemberWithoutAQuorumSaysThatItServesNoClients() {
+        ensemble.restart(VICTIM);
+        ensemble.awaitServing();
+        int leader = ensemble.leader().orElseThrow();
+        int viewer = leader == 2 ? 3 : 2;
+        browser.at(adminOf(viewer)).open("now", "Fine. One member may fail.");
+        ensemble.kill(leader);
+        browser.awaitText("Member " + leader + " is missing. No other member may fail.");
+        browser.awaitText("Lost member " + leader);
+        browser.run(
+                "[...document.querySelectorAll('a.opens')].findLast(one => one.textContent.startsWith(arguments[0])).focus()",
+                "Lost member " + leader);
+        browser.press(Keys.ENTER);
+        browser.awaitText("Clients could not write for ");
+        await("the states of both survivors")
+                .until(() -> count(".failover .track:not(.writes):has(.leading, .following)") == 3
+                        && count(".failover .track:has(.election, .synchronization)") == 2);
+        assertThat(count(".failover .track[data-member='" + leader + "'] .lost"))
+                .isOne();
+        assertThat(count(".failover .track .gap")).isOne();
+        check("fail-over-page");
+        browser.screen(Browser.NARROW, false);
+        browser.run("document.querySelector('.failover').scrollIntoView()");
+        check("fail-over-400");
+        browser.screen(Browser.WIDE, true);
+        browser.save(IMAGES.resolve("console-fail-over-dark.png"), ".failover", MARGIN);
+        browser.screen(Browser.WIDE, false);
+
+        ensemble.kill(1 + 2 + 3 - leader - viewer);
+        browser.awaitText("This member does not serve clients.");
+        assertThat(browser.run("return document.querySelector('tr.self').innerText"))
+                .asString()
+                .contains("serves no clients")
+                .doesNotContain("serves clients");
+        browser.run("scrollTo(0, 0)");
+        check("no-quorum");
     }
 }

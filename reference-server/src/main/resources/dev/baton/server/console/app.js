@@ -1,85 +1,90 @@
 /** Shows one page at a time, reloads its data, and knows the keys. */
 
+import { render } from './lib/preact.js';
 import { CommandError, operator } from './api.js';
-import { h, update } from './dom.js';
+import { html } from './components.js';
 import { askForIdentity } from './identity.js';
-import now from './views/now.js';
-import locks from './views/locks.js';
-import sessions from './views/sessions.js';
-import tree from './views/tree.js';
-import slow from './views/slow.js';
-import backups from './views/backups.js';
-import members from './views/members.js';
-import settings from './views/settings.js';
 
-const PAGES = { now, locks, sessions, tree, slow, backups, members, settings };
+/** Each page is a file in `views` with the functions `load` and `View`. The browser fetches it when the operator opens the page. */
+const PAGES = { now: 'Now', locks: 'Locks', sessions: 'Sessions', tree: 'Tree', slow: 'Slow', backups: 'Backups', members: 'Members', settings: 'Settings' };
 const RELOAD_MILLIS = 2000;
 
-const main = document.getElementById('main');
-let shown = null;
+/** The page with its data, or with the error that prevents it. */
+let shown = { name: address().name };
 let timer = 0;
 let loads = 0;
 
 /** Returns the page and the parameters in the address, for example `#/tree?path=/a`. */
 function address() {
   const [name, query = ''] = location.hash.replace(/^#\//, '').split('?');
-  return { name: name in PAGES ? name : 'now', parameters: Object.fromEntries(new URLSearchParams(query)) };
-}
-
-function navigation(current) {
-  const links = Object.entries(PAGES).map(([name, page], i) =>
-    h('a', { href: `#/${name}`, 'aria-current': name === current ? 'page' : null, title: `Key ${i + 1}` }, page.title));
-  update(document.getElementById('nav'), h('nav', { id: 'nav', 'aria-label': 'Pages' }, links));
-  const identity = h('button', { id: 'identity', type: 'button', onclick: () => askForIdentity(load) },
-    operator.changes ? 'Changes are on' : operator.authorization ? 'Signed in' : 'Read-only');
-  update(document.getElementById('identity'), identity);
+  return { name: Object.hasOwn(PAGES, name) ? name : 'now', parameters: Object.fromEntries(new URLSearchParams(query)) };
 }
 
 async function load() {
   clearTimeout(timer);
-  const { name, parameters } = address();
+  const next = address();
   const number = ++loads;
-  navigation(name);
-  let content;
   try {
-    content = PAGES[name].render(await PAGES[name].load(parameters), { parameters, reload: load });
+    next.page = await import(`./views/${next.name}.js`).catch(() => {
+      throw new CommandError(0, 'The server does not answer. Load this page again when it is back.');
+    });
+    next.data = await next.page.load(next.parameters);
   } catch (error) {
     if (!(error instanceof CommandError)) {
       throw error;
     }
-    content = [h('h1', {}, PAGES[name].title), problem(error)];
+    next.error = error;
   }
   if (number !== loads) {
     return; // The operator has opened another page meanwhile.
   }
-  document.title = `${PAGES[name].title} · Baton`;
-  const wanted = h('main', { id: 'main', tabindex: '-1' }, content);
-  if (shown === name) {
-    update(main, wanted);
-  } else {
-    main.replaceChildren(...wanted.childNodes);
-    shown = name;
-    main.querySelector('li[aria-current]')?.scrollIntoView({ block: 'center' });
+  const opened = shown.name !== next.name || !shown.loaded;
+  shown = { ...next, loaded: new Date() };
+  document.title = `${PAGES[next.name]} · Baton`;
+  redraw();
+  if (opened) {
+    performance.mark('view');
+    document.querySelector('main li[aria-current], main .chosen')?.scrollIntoView({ block: 'center' });
   }
-  update(document.getElementById('footer'), h('footer', { id: 'footer' },
-    `${new Date().toLocaleTimeString('en-GB')} · Keys 1 to 8 open the pages, / moves to the filter.`));
-  timer = setTimeout(load, RELOAD_MILLIS);
+  timer = setTimeout(load, next.page?.reloadMillis ?? RELOAD_MILLIS);
 }
 
-function problem(error) {
-  const identity = error.status === 401 || error.status === 403;
-  return h('div', { class: 'notice error' }, h('p', {}, error.message),
-    identity && h('button', { type: 'button', onclick: () => askForIdentity(load) }, 'Sign in'));
+function redraw() {
+  const { name, parameters, page, data, error, loaded } = shown;
+  render(html`
+    <header>
+      <a class="name" href="#/now">Baton</a>
+      <nav aria-label="Pages">${Object.entries(PAGES).map(([one, title], i) => html`
+        <a href="#/${one}" aria-current=${one === name ? 'page' : null} title="Key ${i + 1}">${title}</a>`)}</nav>
+      <button type="button" onClick=${() => askForIdentity(load)}>
+        ${operator.changes ? 'Changes are on' : operator.authorization ? 'Signed in' : 'Read-only'}
+      </button>
+    </header>
+    <main key=${name}>
+      ${error ? problem(name, error) : page && html`<${page.View} ...${data} parameters=${parameters} reload=${load} redraw=${redraw} />`}
+    </main>
+    ${loaded && html`<footer>${loaded.toLocaleTimeString('en-GB')} · Keys 1 to 8 open the pages, / moves to the filter, arrow keys move on.</footer>`}`,
+  document.getElementById('page'));
 }
+
+const problem = (name, error) => html`
+  <h1>${PAGES[name]}</h1>
+  <div class="notice error">
+    <p>${error.message}</p>
+    ${[401, 403].includes(error.status) && html`<button type="button" onClick=${() => askForIdentity(load)}>Sign in</button>`}
+  </div>`;
 
 function key(event) {
-  const typing = event.target.closest('input, select, textarea, dialog');
-  if (typing || event.ctrlKey || event.metaKey || event.altKey) {
+  if (event.ctrlKey || event.metaKey || event.altKey) {
     return;
   }
-  const page = Object.keys(PAGES)[Number(event.key) - 1];
   const filter = document.querySelector('input[type=search]');
-  if (page) {
+  const page = Object.keys(PAGES)[Number(event.key) - 1];
+  if (moveInMatches(event, filter)) {
+    event.preventDefault();
+  } else if (event.target.closest('input, select, textarea, dialog')) {
+    // The operator types.
+  } else if (page) {
     location.hash = `#/${page}`;
   } else if (event.key === '/' && filter) {
     event.preventDefault();
@@ -87,7 +92,24 @@ function key(event) {
   }
 }
 
+/** Opens the only match of the filter, or moves between the filter and its matches. Returns whether the key did that. */
+function moveInMatches({ key: name, target }, filter) {
+  const matches = [...document.querySelectorAll('main [data-match]')];
+  if (name === 'Enter' && target === filter && matches.length === 1) {
+    matches[0].click();
+    return true;
+  }
+  const stops = [filter, ...matches].filter(Boolean);
+  const step = { ArrowDown: 1, ArrowUp: -1 }[name];
+  const next = step && stops.includes(target) && stops[stops.indexOf(target) + step];
+  if (next) {
+    next.focus();
+  }
+  return Boolean(next);
+}
+
 addEventListener('hashchange', load);
 addEventListener('keydown', key);
 document.addEventListener('visibilitychange', () => (document.hidden ? clearTimeout(timer) : load()));
+redraw();
 load();

@@ -21,10 +21,19 @@ export function duration(value) {
   if (value < MINUTE) {
     return `${(value / SECOND).toFixed(value < 10 * SECOND ? 1 : 0)} s`;
   }
+  if (value < 5 * MINUTE) {
+    return `${Math.floor(value / MINUTE)} min ${Math.floor((value % MINUTE) / SECOND)} s`;
+  }
   if (value < HOUR) {
     return `${Math.floor(value / MINUTE)} min`;
   }
   return value < 2 * DAY ? `${Math.floor(value / HOUR)} h` : `${Math.floor(value / DAY)} days`;
+}
+
+/** Returns a length of time in words that can follow "the last", for example "19 minutes" or "minute". */
+export function span(value) {
+  const [length, unit] = value < MINUTE ? [SECOND, 'second'] : value < 2 * HOUR ? [MINUTE, 'minute'] : [HOUR, 'hour'];
+  return counted(Math.max(1, Math.floor(value / length)), unit).replace(/^1 /, '');
 }
 
 export const ago = (time, now = Date.now()) => `${duration(Math.max(0, now - time))} ago`;

@@ -1,12 +1,13 @@
 /** Shows the changes of a znode that the log of the server still has, and restores an earlier state. */
 
+import './lib/jsdiff.js';
 import { CommandError, read, readIfPossible } from './api.js';
-import { command, h } from './dom.js';
-import { difference } from './difference.js';
-import { ago, bytes, counted, decoded, formsOf, time, word } from './format.js';
+import { Command, html, when } from './components.js';
+import { bytes, counted, decoded, formsOf, time, word } from './format.js';
 import { confirmChange } from './identity.js';
 
 const LINES_SHOWN = 40;
+const EDITS_MAX = 1000;
 const VERBS = { create: 'Created', setData: 'Data changed', setAcl: 'Rights changed', delete: 'Deleted', closeSession: 'Deleted with its session' };
 
 let last = null;
@@ -63,25 +64,34 @@ function versionsOf({ before, before_zxid: at, changes }, clients) {
  */
 export function showHistory(history, znode, chosen, reload) {
   if (history.problem) {
-    return [h('h2', {}, 'History'), h('p', {}, history.problem), h('p', { class: 'quiet' }, 'On the machine of a member, this command reads its files:'),
-      command(`baton log blame ${word(znode.path)} --from /var/lib/zookeeper`)];
+    return html`
+      <h2>History</h2>
+      <p>${history.problem}</p>
+      <p class="quiet">On the machine of a member, this command reads its files:</p>
+      <${Command} text="baton log blame ${word(znode.path)} --from /var/lib/zookeeper" />`;
   }
   const { versions, older_changes: older } = history;
-  return [
-    h('h2', {}, 'History'),
-    versions.length === 0 && h('p', {}, 'The log of this member has no change of this znode.'),
-    h('ol', { class: 'history' }, versions.map((version, i) => h('li', { 'aria-current': version.zxid === chosen },
-      h('div', {},
-        h('div', {}, VERBS[version.operation] ?? 'Before',
-          h('div', { class: 'quiet', title: time(version.time) }, ago(version.time)),
-          h('a', { href: `#/tree?path=${encodeURIComponent(znode.path)}&history=${version.zxid}` }, version.zxid)),
-        h('div', { class: 'quiet' }, author(version))),
-      h('div', {},
-        h('div', {}, content(version)),
-        i > 0 && version.exists && h('button', { type: 'button', onclick: () => restore(version, history, znode, reload) }, 'Restore …'))))),
-    older > 0 && h('p', { class: 'quiet' }, `${counted(older, 'older change')} not shown.`),
-    command(`baton log blame ${word(znode.path)} ${from(history)}`),
-  ];
+  return html`
+    <h2>History</h2>
+    ${versions.length === 0 && html`<p>The log of this member has no change of this znode.</p>`}
+    <ol class="history">${versions.map((version, i) => html`
+      <li aria-current=${version.zxid === chosen ? 'true' : null}>
+        <div>
+          <div>
+            ${VERBS[version.operation] ?? 'Before'}
+            ${version.time > 0 && html`<div class="quiet">${when(version.time)}</div>`}
+            <div><a href="#/tree?path=${encodeURIComponent(znode.path)}&history=${version.zxid}">${version.zxid}</a></div>
+          </div>
+          <div class="quiet">${author(version)}</div>
+        </div>
+        <div>
+          <div>${content(version)}</div>
+          ${i > 0 && version.exists && html`<button type="button" onClick=${() => restore(version, history, znode, reload)}>Restore …</button>`}
+        </div>
+      </li>`)}
+    </ol>
+    ${older > 0 && html`<p class="quiet">${counted(older, 'older change')} not shown.</p>`}
+    <${Command} text="baton log blame ${word(znode.path)} ${from(history)}" />`;
 }
 
 /** Returns the options that name the files of this member. */
@@ -95,7 +105,7 @@ function author({ session_id: session, client, operation }) {
   if (session === undefined) {
     return 'Only operators with all rights see the session.';
   }
-  return session ? [client && h('div', {}, client), h('div', {}, `session ${session}`)] : 'the server';
+  return session ? html`${client && html`<div>${client}</div>`}<div>session ${session}</div>` : 'the server';
 }
 
 /** Shows how the data of a version differs from the one before, or all data of the first version. */
@@ -104,15 +114,33 @@ function content({ operation, data, previous, exists }) {
     return null;
   }
   if (operation !== 'setData' && data?.length) {
-    return h('pre', {}, readable(data));
+    return html`<pre>${readable(data)}</pre>`;
   }
   const rows = difference(readable(previous), readable(data));
-  if (rows.length === 0) {
-    return h('span', { class: 'quiet' }, data?.length ? 'The same data again.' : 'No data.');
+  if (rows.every((row) => row.kind === 'gap')) {
+    return html`<span class="quiet">${data?.length ? 'The same data again.' : 'No data.'}</span>`;
   }
   const marks = { removed: ['del', '− '], added: ['ins', '+ '], same: ['span', '  '], gap: ['span', '  … '] };
-  return h('pre', {}, rows.slice(0, LINES_SHOWN).map(({ kind, text }) => h(marks[kind][0], {}, `${marks[kind][1]}${text}\n`)),
-    rows.length > LINES_SHOWN && `  … ${counted(rows.length - LINES_SHOWN, 'more line')}`);
+  return html`<pre>${rows.slice(0, LINES_SHOWN).map(({ kind, text }) => html`<${marks[kind][0]}>${`${marks[kind][1]}${text}\n`}<//>`)}
+    ${rows.length > LINES_SHOWN && `  … ${counted(rows.length - LINES_SHOWN, 'more line')}`}</pre>`;
+}
+
+/**
+ * Returns the lines that differ, with two equal lines around them. Texts with too many differences count as completely different.
+ * @returns {{kind: 'same'|'removed'|'added'|'gap', text: string}[]} a gap stands for equal lines, and its text counts them
+ */
+export function difference(before, after) {
+  const [old, now] = [before, after].map((text) => (text === '' ? [] : text.split('\n')));
+  const ended = (lines) => lines.map((line) => `${line}\n`).join('');
+  const hunks = Diff.structuredPatch('', '', ended(old), ended(now), '', '', { context: 2, maxEditLength: EDITS_MAX })?.hunks
+    ?? [{ oldStart: 1, oldLines: old.length, lines: [...old.map((line) => `-${line}`), ...now.map((line) => `+${line}`)] }];
+  const gap = (count) => (count > 0 ? [{ kind: 'gap', text: counted(count, 'equal line') }] : []);
+  const end = (hunk) => (hunk ? hunk.oldStart + hunk.oldLines : 1);
+  const kinds = { ' ': 'same', '-': 'removed', '+': 'added' };
+  return [
+    ...hunks.flatMap((hunk, i) => [...gap(hunk.oldStart - end(hunks[i - 1])), ...hunk.lines.map((line) => ({ kind: kinds[line[0]], text: line.slice(1) }))]),
+    ...gap(old.length + 1 - end(hunks.at(-1))),
+  ];
 }
 
 const readable = (data) => (data?.length ? Object.values(formsOf(data))[0]() : '');

@@ -54,8 +54,8 @@ function missingMembers(members) {
 }
 
 /** Returns the number of votes, and how many of the present voters may fail. A member does not list itself. */
-function quorum({ self, members }) {
-  const own = self === null ? 0 : 1;
+function quorum({ self, self_voter: isVoter = true, members }) {
+  const own = self !== null && isVoter ? 1 : 0;
   const voters = members.filter((member) => member.voter);
   const votes = voters.length + own;
   const present = voters.filter((member) => member.reachable).length + own;

@@ -133,6 +133,7 @@ final class EnsembleCommands {
         return new JsonObject()
                 .with("self", ensemble.self())
                 .with("self_address", self == null ? null : address(self.host(), self.quorumPort()))
+                .with("self_voter", self != null && self.voter())
                 .with("leader", ensemble.stats().leader())
                 .with("ready", ensemble.stats().isReady())
                 .with("members", members);

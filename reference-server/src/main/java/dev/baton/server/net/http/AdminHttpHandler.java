@@ -32,7 +32,9 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.stream.ChunkedNioFile;
 import io.netty.handler.stream.ChunkedWriteHandler;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.FileChannel;
@@ -48,6 +50,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +75,8 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
     private static final String JSON = "application/json; charset=utf-8";
     private static final String FILE = "application/octet-stream";
     private static final int CHUNK_BYTES = 1 << 16;
+    private static final int GZIP_BYTES_MIN = 1 << 10;
+    private static final int GZIP_BYTES_MAX = 1 << 20;
     private static final String X509 = "x509";
     private static final String METRICS = "/metrics";
     private static final String HEALTH = "/health/";
@@ -100,6 +105,22 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
             @Nullable Path file) {
         Answer(HttpResponseStatus status, String type, byte[] body) {
             this(status, type, body, Map.of(), null);
+        }
+
+        /** Returns this answer with gzip, unless it is too short to gain, or so long that health checks would wait. */
+        Answer compressed() {
+            if (file != null || body.length < GZIP_BYTES_MIN || body.length > GZIP_BYTES_MAX) {
+                return this;
+            }
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            try (GZIPOutputStream out = new GZIPOutputStream(bytes)) {
+                out.write(body);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            Map<String, String> all = new HashMap<>(headers);
+            all.put(HttpHeaderNames.CONTENT_ENCODING.toString(), HttpHeaderValues.GZIP.toString());
+            return new Answer(status, type, bytes.toByteArray(), all, null);
         }
 
         static Answer json(HttpResponseStatus status, JsonObject json) {
@@ -141,11 +162,12 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         answering = true;
         closeAfter(ctx, ANSWER_SECONDS_MAX);
         boolean headOnly = request.method().equals(HttpMethod.HEAD);
+        boolean gzip = request.headers().containsValue(HttpHeaderNames.ACCEPT_ENCODING, HttpHeaderValues.GZIP, true);
         answer(ctx, request)
                 .whenCompleteAsync(
                         (made, failure) -> {
                             if (made != null) {
-                                send(ctx, made, headOnly);
+                                send(ctx, gzip ? made.compressed() : made, headOnly);
                             } else {
                                 report(ctx, failure);
                             }

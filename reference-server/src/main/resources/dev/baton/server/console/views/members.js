@@ -1,11 +1,11 @@
 /** Shows the members and their addresses, and moves the leadership. */
 
 import { read } from '../api.js';
-import { command, h, table } from '../dom.js';
+import { Command, Table, html } from '../components.js';
 import { counted } from '../format.js';
 import { confirmChange } from '../identity.js';
 
-async function load() {
+export async function load() {
   const [view, members] = await Promise.all([read('voting_view'), read('members')]);
   const voters = Object.entries(view.current_config).map(([id, member]) => ({
     id: Number(id),
@@ -18,34 +18,29 @@ async function load() {
   return { voters, observers: members.members.filter((member) => !member.voter) };
 }
 
-function render({ voters, observers }, { reload }) {
-  return [
-    h('h1', {}, 'Members'),
-    h('p', { class: 'quiet' }, `${counted(voters.length, 'voter')}, ${counted(observers.length, 'observer')}.`),
-    table('voters', [
-      { title: 'Member', cell: (member) => String(member.id), sort: (member) => member.id },
-      { title: 'Clients', cell: (member) => member.clients },
-      { title: 'Members', cell: (member) => member.quorum },
-      { title: 'Elections', cell: (member) => member.election },
-      { title: '', number: true, cell: (member) => (member.leader ? 'leads' : lead(member, reload)) },
-    ], voters, { changed: reload }),
-    h('h2', {}, 'Add, replace or remove a member'),
-    h('p', {}, 'Change one member at a time. The command waits until a new member has all data, and refuses a step that'
-      + ' leaves no spare member.'),
-    command("baton member add 'server.4=host:2888:3888;2181'"),
-    command("baton member replace 2 'server.4=host:2888:3888;2181'"),
-    command('baton member remove 4'),
-  ];
-}
+export const View = ({ voters, observers, reload }) => html`
+  <h1>Members</h1>
+  <p class="quiet">${counted(voters.length, 'voter')}, ${counted(observers.length, 'observer')}.</p>
+  <${Table} rows=${voters} columns=${[
+    { title: 'Member', cell: (member) => member.id, sort: (member) => member.id },
+    { title: 'Clients', cell: (member) => member.clients },
+    { title: 'Members', cell: (member) => member.quorum },
+    { title: 'Elections', cell: (member) => member.election },
+    { title: '', number: true, cell: (member) => (member.leader ? 'leads' : html`
+      <button type="button" disabled=${!member.reachable} onClick=${() => lead(member, reload)}>Let it lead …</button>`) },
+  ]} />
+  <h2>Add, replace or remove a member</h2>
+  <p>Change one member at a time. The command waits until a new member has all data, and refuses a step that leaves no spare member.</p>
+  <${Command} text="baton member add 'server.4=host:2888:3888;2181'" />
+  <${Command} text="baton member replace 2 'server.4=host:2888:3888;2181'" />
+  <${Command} text="baton member remove 4" />`;
 
 function lead(member, done) {
-  return h('button', { type: 'button', disabled: !member.reachable, onclick: () => confirmChange({
+  confirmChange({
     title: `Let member ${member.id} lead?`,
     consequences: 'Writes wait for a moment. Clients keep their sessions, and no acknowledged write is lost.',
     shell: `baton leader move ${member.id}`,
     order: { name: 'move_leader', parameters: { to: member.id } },
     done,
-  }) }, 'Let it lead …');
+  });
 }
-
-export default { title: 'Members', load, render };

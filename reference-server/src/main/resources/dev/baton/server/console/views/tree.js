@@ -1,8 +1,8 @@
 /** Shows one znode with its children and its history. */
 
 import { read } from '../api.js';
-import { command, h } from '../dom.js';
-import { ago, bytes, decoded, formsOf, number, time, word } from '../format.js';
+import { Command, Filter, facts, html, when } from '../components.js';
+import { bytes, decoded, formsOf, number, word } from '../format.js';
 import { loadHistory, showHistory } from '../history.js';
 
 const CHILDREN_SHOWN = 300;
@@ -12,7 +12,7 @@ let filter = '';
 let format = null;
 let last = null;
 
-async function load({ path = '/', history }) {
+export async function load({ path = '/', history }) {
   let znode;
   try {
     znode = await loadZnode(path);
@@ -51,66 +51,61 @@ async function loadZnode(path) {
 const link = (path) => `#/tree?path=${encodeURIComponent(path)}`;
 const childPath = (parent, name) => (parent === '/' ? `/${name}` : `${parent}/${name}`);
 
-function render({ znode, history }, { parameters, reload }) {
-  return [
-    h('h1', {}, 'Tree'),
-    h('p', {}, steps(znode.path)),
-    znode.missing ? h('p', {}, 'This znode does not exist.') : h('div', { class: 'tree' }, h('section', { 'aria-label': 'Children' }, children(znode, reload)),
-      h('section', { 'aria-label': 'Content' }, content(znode, reload))),
-    history ? showHistory(history, znode, parameters.history, reload) : h('p', {}, h('a', { href: `${link(znode.path)}&history` }, 'Show the history')),
-  ];
-}
+export const View = ({ znode, history, parameters, reload, redraw }) => html`
+  <h1>Tree</h1>
+  <p>${steps(znode.path)}</p>
+  ${znode.missing ? html`<p>This znode does not exist.</p>` : html`
+    <div class="tree">
+      <section aria-label="Children">${children(znode, redraw)}</section>
+      <section aria-label="Content">${content(znode, redraw)}</section>
+    </div>`}
+  ${history ? showHistory(history, znode, parameters.history, reload) : html`<p><a href="${link(znode.path)}&history">Show the history</a></p>`}`;
 
 /** Links to all ancestors. */
 function steps(path) {
   const names = path.split('/').filter(Boolean);
-  return [h('a', { href: link('/') }, '/'), names.map((name, i) =>
-    [i > 0 && ' / ', ' ', h('a', { href: link(`/${names.slice(0, i + 1).join('/')}`) }, name)])].flat(2);
+  return html`<a href=${link('/')}>/</a>${names.map((name, i) =>
+    html`${i > 0 ? ' / ' : ' '}<a class="part" href=${link(`/${names.slice(0, i + 1).join('/')}`)}>${name}</a>`)}`;
 }
 
-function children(znode, reload) {
+function children(znode, redraw) {
   const found = znode.children.filter((child) => child.name.includes(filter));
-  return [
-    h('input', {
-      type: 'search', placeholder: `Filter ${number(znode.children.length)} children`, 'aria-label': 'Filter', value: filter,
-      oninput: (event) => { filter = event.target.value; reload(); },
-    }),
-    h('ul', {}, found.slice(0, CHILDREN_SHOWN).map((child) => h('li', {}, h('a', { href: link(childPath(znode.path, child.name)) },
-      h('span', {}, child.name),
-      h('span', { class: 'quiet' }, child.ephemeral ? 'ephemeral' : child.child_count > 0 ? number(child.child_count) : ''))))),
-    found.length > CHILDREN_SHOWN
-      && h('p', { class: 'quiet' }, `${number(found.length - CHILDREN_SHOWN)} more. Type a part of the name.`),
-    znode.children.length === 0 && h('p', { class: 'quiet' }, 'No children.'),
-  ];
+  return html`
+    <${Filter} hint="Filter ${number(znode.children.length)} children" value=${filter} changed=${(value) => { filter = value; redraw(); }} />
+    <ul>${found.slice(0, CHILDREN_SHOWN).map((child) => html`
+      <li key=${child.name}><a data-match href=${link(childPath(znode.path, child.name))}>
+        <span>${child.name}</span>
+        <span class="quiet">${child.ephemeral ? 'ephemeral' : child.child_count > 0 ? number(child.child_count) : ''}</span>
+      </a></li>`)}
+    </ul>
+    ${found.length > CHILDREN_SHOWN && html`<p class="quiet">The list has the first ${CHILDREN_SHOWN}, and there are ${number(found.length - CHILDREN_SHOWN)} more. Type a part of the name.</p>`}
+    ${found.length === 0 && html`<p class="quiet">${znode.children.length === 0 ? 'No children.' : 'No child matches.'}</p>`}`;
 }
 
-function content(znode, reload) {
+function content(znode, redraw) {
   const data = decoded(znode.data);
   const formats = data && data.length > 0 ? formsOf(data) : {};
   const chosen = format in formats ? format : Object.keys(formats)[0];
-  const choice = Object.keys(formats).map((name) => h('button', {
-    type: 'button', 'aria-pressed': String(name === chosen), disabled: name === chosen,
-    onclick: () => { format = name; reload(); },
-  }, name));
-  return [
-    h('div', { class: 'row' }, h('span', { class: 'quiet' }, data === null ? 'No data' : `Data: ${bytes(znode.data_length)}`), choice),
-    chosen && h('pre', { tabindex: '0' }, formats[chosen]()),
-    h('dl', {}, facts(znode).map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)])),
-    command(`baton get -s ${word(znode.path)}`),
-  ];
+  return html`
+    <div class="row">
+      <span class="quiet">${data === null ? 'No data' : `Data: ${bytes(znode.data_length)}`}</span>
+      ${Object.keys(formats).map((name) => html`
+        <button type="button" aria-pressed=${String(name === chosen)} onClick=${() => { format = name; redraw(); }}>${name}</button>`)}
+    </div>
+    ${chosen && html`<pre tabindex="0">${formats[chosen]()}</pre>`}
+    ${facts(factsOf(znode))}
+    <${Command} text="baton get -s ${word(znode.path)}" />`;
 }
 
-function facts(znode) {
-  const when = (moment) => h('span', { title: time(moment) }, ago(moment));
+/** The root and the znodes below /zookeeper exist from the beginning. Their time is 0, which is no date. */
+function factsOf(znode) {
   const acl = znode.acl.map((entry) =>
     `${entry.scheme}:${entry.id} may ${PERMISSIONS.filter(([bit]) => entry.perms & bit).map(([, name]) => name).join(', ')}`);
   return [
-    ['Changed', [when(znode.modified), `, version ${znode.version}, zxid ${znode.modified_zxid}`]],
-    ['Created', [when(znode.created), `, zxid ${znode.created_zxid}`]],
+    ['Changed', znode.modified === 0 ? 'never' : html`${when(znode.modified)}, version ${znode.version}, zxid ${znode.modified_zxid}`],
+    ['Created', znode.created === 0 ? 'with the ensemble' : html`${when(znode.created)}, zxid ${znode.created_zxid}`],
     ['Children', `${number(znode.child_count)}, last change at zxid ${znode.children_zxid}`],
     ['Lives with', znode.session_id ? `session ${znode.session_id}` : 'no session (persistent)'],
-    ['ACL', acl.map((line) => h('div', {}, line))],
+    ['ACL', acl.map((line) => html`<div>${line}</div>`)],
   ];
 }
-
-export default { title: 'Tree', load, render };

@@ -195,10 +195,12 @@ class AdminHttpServerTest {
         assertThat(HttpCalls.get(server.metricsPort(), "/").status()).isEqualTo(404);
     }
 
+    /** Counts the files without the libraries. {@code ConsoleIT} measures all that the first view loads. */
     @Test
     void theConsoleIsSmall() throws IOException {
         try (Stream<Path> files = Files.walk(Path.of("src/main/resources/dev/baton/server/console"))) {
             assertThat(files.filter(Files::isRegularFile)
+                            .filter(file -> !file.getParent().endsWith("lib"))
                             .mapToLong(file -> file.toFile().length())
                             .sum())
                     .isBetween(1L, 150_000L);
