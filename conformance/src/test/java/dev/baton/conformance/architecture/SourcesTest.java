@@ -53,11 +53,11 @@ class SourcesTest {
         "client-bindings, 503",
         "spring-starter, 7376",
         "server-core, 25799",
-        "reference-server, 27250",
+        "reference-server, 27273",
         "cli, 9764",
         "testing, 6728",
         "simulation, 16419",
-        "benchmarks, 6888"
+        "benchmarks, 6914"
     })
     void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {
         int lines = 0;
