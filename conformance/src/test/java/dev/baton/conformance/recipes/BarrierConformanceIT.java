@@ -82,7 +82,8 @@ class BarrierConformanceIT extends RecipeSuite {
         others.setBarrier();
         get(client.syncAsync("/"));
         for (int lost = 0; lost < 160; lost += 20) {
-            CompletableFuture<Void> again = inTime(others.awaitAsync(LIMIT)).thenCompose(gone -> others.setBarrierAsync());
+            CompletableFuture<Void> again =
+                    inTime(others.awaitAsync(LIMIT)).thenCompose(gone -> others.setBarrierAsync());
             link.cutAfterBytes(Direction.TO_CLIENT, lost);
             barrier.removeBarrier();
             get(again);
