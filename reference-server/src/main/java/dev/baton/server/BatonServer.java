@@ -234,6 +234,7 @@ public final class BatonServer implements AutoCloseable {
             @Nullable PeerNetwork peers)
             throws IOException {
         await(eventLoop, () -> {
+            eventLoop.pollWhile(driver::expectsSync);
             driver.start();
             if (peers != null) {
                 peers.start();

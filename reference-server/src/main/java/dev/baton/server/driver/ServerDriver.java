@@ -59,6 +59,7 @@ public final class ServerDriver {
     private final ServerOutbox out;
     private final List<ServerEvents> listeners = new ArrayList<>(List.of(new ServerLog()));
     private final StorageStallDetector stalls;
+    private final SyncWait syncWait = new SyncWait();
     private final Runnable endTurn = this::endTurn;
     private final Runnable backgroundTurn = this::backgroundTurn;
     private @Nullable PeerConnections peers;
@@ -207,6 +208,11 @@ public final class ServerDriver {
         input(unused -> {});
     }
 
+    /** Returns whether the disk will probably report a write in a moment, so that the event loop should not sleep. */
+    public boolean expectsSync(long nowNanos) {
+        return syncWait.endsSoon(nowNanos);
+    }
+
     /** Returns the time of the monotonic clock. */
     public long nanoTime() {
         return clock.nanoTime();
@@ -222,8 +228,12 @@ public final class ServerDriver {
         turnEvents = 0;
         turnNanos = clock.nanoTime();
         server.beginTurn(turnNanos, clock.currentTimeMillis());
-        completions.passTo(server);
+        takeCompletions();
         executor.execute(endTurn);
+    }
+
+    private void takeCompletions() {
+        syncWait.persisted(completions.passTo(server), turnNanos);
     }
 
     private void endTurn() {
@@ -249,7 +259,7 @@ public final class ServerDriver {
     }
 
     private void finishTurn() {
-        completions.passTo(server);
+        takeCompletions();
         if (server.nextDeadlineNanos() - turnNanos <= 0) {
             server.deadline();
         }
@@ -302,6 +312,7 @@ public final class ServerDriver {
         if (!out.storageOps().isEmpty()) {
             storage.submitAll(out.storageOps());
             stalls.submitted(out.storageOps());
+            syncWait.submitted(out.storageOps(), turnNanos);
         }
         publishPeers();
         publishChannels();

@@ -52,11 +52,11 @@ public final class StorageCompletions implements StorageListener {
         driver = owner;
     }
 
-    /** Passes new completions to the state machine. The event loop calls this method within a turn. */
-    void passTo(Server server) {
+    /** Passes new completions to the state machine within a turn. Returns the last token that it has received. */
+    long passTo(Server server) {
         long token = persistedToken;
         if (token == passedToken) {
-            return;
+            return token;
         }
         passedToken = token;
         // The server needs a new tree before its token.
@@ -65,6 +65,7 @@ public final class StorageCompletions implements StorageListener {
             server.treeRebuilt(next.token(), next.tree());
         }
         server.persisted(token);
+        return token;
     }
 
     @Override

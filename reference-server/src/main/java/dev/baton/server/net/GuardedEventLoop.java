@@ -12,6 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ final class GuardedEventLoop extends SingleThreadIoEventLoop implements ServerEv
     private final Consumer<Throwable> onError;
     private final ChannelGroup channels = new DefaultChannelGroup(this);
     private boolean polling;
+    private LongPredicate expectsTask = nowNanos -> false;
 
     /** One object is enough, because the loop runs each task before it takes the next one. */
     private final GuardedTask guarded = new GuardedTask();
@@ -66,9 +68,20 @@ final class GuardedEventLoop extends SingleThreadIoEventLoop implements ServerEv
         return guarded;
     }
 
+    /** Lets the loop also poll while a condition holds for the present time. The loop itself calls this method. */
+    void pollWhile(LongPredicate condition) {
+        expectsTask = condition;
+    }
+
     @Override
     protected int runIo() {
-        polling = !hasTasks() && spin.polls(System.nanoTime());
+        long nowNanos = System.nanoTime();
+        boolean expecting = expectsTask.test(nowNanos);
+        polling = !hasTasks() && (expecting || spin.polls(nowNanos));
+        if (polling && expecting) {
+            // The thread that will bring the task may wait for this core.
+            Thread.yield();
+        }
         int handled = super.runIo();
         polling = false;
         if (handled > 0 || hasTasks()) {

@@ -19,6 +19,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -128,6 +129,18 @@ public final class ServerEventLoop implements AutoCloseable {
     public static void report(ChannelHandlerContext ctx, Throwable cause) {
         if (ctx.channel().eventLoop() instanceof DefectListener listener) {
             listener.onDefect(cause);
+        }
+    }
+
+    /**
+     * Keeps the thread awake while another thread is about to give it a task, unless there is only one core. The event
+     * loop calls this method.
+     *
+     * @param expectsTask receives the time of the monotonic clock
+     */
+    public void pollWhile(LongPredicate expectsTask) {
+        if (loop instanceof GuardedEventLoop guarded && Runtime.getRuntime().availableProcessors() > 1) {
+            guarded.pollWhile(expectsTask);
         }
     }
 
