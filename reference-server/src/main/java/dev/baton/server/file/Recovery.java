@@ -301,11 +301,24 @@ final class Recovery {
     private LogFiles.@Nullable Position replay() throws IOException {
         List<DataDir.Numbered> files = dir.logFilesFrom(lastZxid + 1);
         files.forEach(file -> used.add(file.path()));
-        try (LogFiles log = new LogFiles(opener, files, lastZxid)) {
+        try (LogFiles log = new LogFiles(opener, files, lastZxid);
+                LoadThread thread = new LoadThread()) {
             log.setOfLearner(ensemble.load() != null);
+            List<TxnEntry> batch = new ArrayList<>();
+            long batchBegin = 0;
             for (byte[] entry = log.next(); entry != null && log.zxid() <= upTo; entry = log.next()) {
-                apply(entry, log);
+                batch.add(decode(entry, log));
+                count(entry, log.zxid());
+                if (logBytes - batchBegin >= LoadThread.BATCH_BYTES) {
+                    List<TxnEntry> full = batch;
+                    thread.await();
+                    thread.start(() -> full.forEach(this::apply));
+                    batch = new ArrayList<>();
+                    batchBegin = logBytes;
+                }
             }
+            thread.await();
+            batch.forEach(this::apply);
             return log.torn();
         }
     }
@@ -327,22 +340,22 @@ final class Recovery {
         }
     }
 
-    private void apply(byte[] entry, LogFiles log) {
-        long zxid = log.zxid();
-        TxnEntry decoded;
+    private TxnEntry decode(byte[] entry, LogFiles log) {
         try {
             reader.reset(entry, 0, entry.length);
-            decoded = TxnEntry.decode(reader);
+            return TxnEntry.decode(reader);
         } catch (RuntimeException e) {
             throw new StorageException(
-                    "Transaction 0x" + Long.toHexString(zxid) + " in "
+                    "Transaction 0x" + Long.toHexString(log.zxid()) + " in "
                             + log.position().file()
                             + " cannot be understood (" + e
                             + "). It may come from a newer version of the server.",
                     e);
         }
-        tree.apply(decoded.header(), decoded.txn(), TreeListener.NONE);
-        checkDigest(decoded);
+    }
+
+    /** Adds an entry to the summary of the log. */
+    private void count(byte[] entry, long zxid) {
         if (Zxid.isStart(zxid)) {
             // The counter has overflowed into the next epoch.
             history = ZxidRanges.startingAt(zxid);
@@ -354,7 +367,9 @@ final class Recovery {
         logBytes += entry.length + LogFormat.RECORD_OVERHEAD_BYTES;
     }
 
-    private void checkDigest(TxnEntry entry) {
+    /** Applies a transaction, and compares the digest. The {@link LoadThread} can call this method. */
+    private void apply(TxnEntry entry) {
+        tree.apply(entry.header(), entry.txn(), TreeListener.NONE);
         if (entry.digest() != null
                 && entry.digest().version() == SnapshotFormat.DIGEST_VERSION
                 && Long.compareUnsigned(entry.zxid(), digestsFrom) > 0

@@ -71,16 +71,26 @@ final class SnapshotReader {
     }
 
     private Loaded load(DataDir.Numbered file, int lengthMax) throws IOException {
-        try (InputStream in = open(files, file)) {
+        try (InputStream in = open(files, file);
+                LoadThread thread = new LoadThread()) {
             TreeLoader loader = new TreeLoader(hashSeed);
             Adler32 adler = new Adler32();
-            InputStream rest = readBody(in, new SnapshotParser(loader, lengthMax), adler);
+            InputStream rest = readBody(in, new SnapshotParser(loader, lengthMax), adler, () -> {
+                thread.await();
+                thread.start(loader.takeBatch());
+            });
+            thread.await();
             return new Trailer(rest.readNBytes(TRAILER_BYTES_MAX), adler).check(loader.finish(file.zxid()));
         }
     }
 
-    /** Reads the header and the body, and adds them to the checksum. Returns the bytes after the end of the parser. */
-    private static InputStream readBody(InputStream in, SnapshotParser parser, Adler32 adler) throws IOException {
+    /**
+     * Reads the header and the body, and adds them to the checksum. Returns the bytes after the end of the parser.
+     *
+     * @param afterBatch runs after each {@link LoadThread#BATCH_BYTES}
+     */
+    private static InputStream readBody(InputStream in, SnapshotParser parser, Adler32 adler, Runnable afterBatch)
+            throws IOException {
         byte[] header = in.readNBytes(HEADER_BYTES);
         WireReader fields = new WireReader(header);
         if (fields.readInt() != SnapshotFormat.MAGIC || fields.readInt() != SnapshotFormat.VERSION) {
@@ -96,6 +106,9 @@ final class SnapshotReader {
                 return new SequenceInputStream(new ByteArrayInputStream(part, taken, length - taken), in);
             }
             position += length;
+            if (position % LoadThread.BATCH_BYTES < length) {
+                afterBatch.run();
+            }
         }
         throw new MalformedRecordException("a snapshot ends within a record, at byte " + position);
     }
@@ -135,7 +148,7 @@ final class SnapshotReader {
     static @Nullable StoredZnode find(FileOpener files, DataDir.Numbered file, String path) throws IOException {
         try (InputStream in = open(files, file)) {
             StoredZnode.Finder finder = new StoredZnode.Finder(path);
-            readBody(in, new SnapshotParser(finder, SnapshotParser.LENGTH_MAX), new Adler32());
+            readBody(in, new SnapshotParser(finder, SnapshotParser.LENGTH_MAX), new Adler32(), () -> {});
             return finder.found();
         }
     }

@@ -8,7 +8,7 @@
  * <ul>
  *   <li>The <em>log thread</em> writes the log files.
  *   <li>The <em>snapshot thread</em> writes snapshots and deletes the files that a purge removes.
- *   <li>The <em>ahead thread</em> fills the next log file with zeros, because a sync into allocated blocks is faster.
+ *   <li>The <em>ahead thread</em> fills the next log file with zeros under light load, which makes syncs faster.
  * </ul>
  *
  * <p>A file becomes visible only by a rename, and the rename counts only after a sync of the directory. A failed write

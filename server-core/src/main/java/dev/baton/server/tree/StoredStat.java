@@ -1,5 +1,6 @@
 package dev.baton.server.tree;
 
+import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireRecord;
 import dev.baton.wire.io.WireWriter;
 
@@ -22,14 +23,21 @@ public record StoredStat(
     /** Size of the encoding in bytes. */
     public static final int BYTES = 60;
 
-    static final int MZXID_OFFSET = 8;
     static final int CTIME_OFFSET = 16;
-    static final int MTIME_OFFSET = 24;
-    static final int VERSION_OFFSET = 32;
-    static final int CVERSION_OFFSET = 36;
-    static final int AVERSION_OFFSET = 40;
-    static final int OWNER_OFFSET = 44;
     static final int PZXID_OFFSET = 52;
+
+    static StoredStat read(WireReader in) {
+        return new StoredStat(
+                in.readLong(),
+                in.readLong(),
+                in.readLong(),
+                in.readLong(),
+                in.readInt(),
+                in.readInt(),
+                in.readInt(),
+                in.readLong(),
+                in.readLong());
+    }
 
     @Override
     public void writeTo(WireWriter out) {

@@ -51,18 +51,7 @@ public record StoredZnode(byte @Nullable [] data, List<Acl> acl, StoredStat stat
         public boolean endZnode(byte[] content, long aclReference, ByteBuffer stat, int offset) {
             WireReader in = new WireReader(stat.array(), offset, StoredStat.BYTES);
             found = new StoredZnode(
-                    hasData ? content : null,
-                    acls.getOrDefault(aclReference, TreeLoader.CLOSED),
-                    new StoredStat(
-                            in.readLong(),
-                            in.readLong(),
-                            in.readLong(),
-                            in.readLong(),
-                            in.readInt(),
-                            in.readInt(),
-                            in.readInt(),
-                            in.readLong(),
-                            in.readLong()));
+                    hasData ? content : null, acls.getOrDefault(aclReference, TreeLoader.CLOSED), StoredStat.read(in));
             return false;
         }
     }

@@ -3,8 +3,11 @@ package dev.baton.server.tree;
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.wire.io.MalformedRecordException;
+import dev.baton.wire.io.WireReader;
+import dev.baton.wire.io.WireWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>The loader rejects what no server writes: a znode without a parent, and a path that occurs twice.
+ *
+ * <p>The loader works in two steps, which two threads can share. As a visitor, it collects znodes with their digests in a
+ * batch. The task from {@link #takeBatch} then adds them to the tree.
  */
 public final class TreeLoader implements SnapshotParser.Visitor {
     /** The ACL of a znode whose reference is not in the table. */
@@ -36,10 +42,24 @@ public final class TreeLoader implements SnapshotParser.Visitor {
     private final AclTable acls = new AclTable();
     private final Map<Long, Integer> references = new HashMap<>();
 
-    /** Null until the root has ended. */
+    // Only the first step uses these fields.
+    private final ZnodeDigest digests = new ZnodeDigest();
+    private Batch filling = new Batch();
+    private Batch taken = new Batch();
+    private boolean hasRoot;
+    private byte[] visitedPath = {};
+    private int visitedLength;
+
+    // Only the second step uses the other fields.
+
+    /** Null until the root is added. */
     private @Nullable TreeStore store;
 
-    private byte[] path = {};
+    /** The last ACL reference in the snapshot, and its number in the tree. Most znodes in a row have the same ACL. */
+    private long storedReference = AclTable.OPEN_REFERENCE;
+
+    private int reference = AclTable.OPEN_REFERENCE;
+    private byte[] path = new byte[256];
     private int pathLength;
     /** Path and znode of the latest parent. Most siblings follow each other. */
     private byte[] parentPath = new byte[256];
@@ -49,18 +69,39 @@ public final class TreeLoader implements SnapshotParser.Visitor {
     private @Nullable Znode previous;
     private int previousLength;
 
+    /** Znodes that wait for the second step. The loader uses its two batches again and again. */
+    private static final class Batch {
+        final List<byte[]> contents = new ArrayList<>();
+
+        /** For each znode: the path with its length, the ACL reference, the digest and the {@link StoredStat}. */
+        final WireWriter fields = new WireWriter();
+    }
+
     /** @param hashSeed see {@link DataTree#DataTree(long)} */
     public TreeLoader(long hashSeed) {
         this.hashing = new NameHash(hashSeed);
     }
 
     /**
-     * Returns the tree after the parser has ended.
+     * Returns a task that adds the znodes visited so far to the tree. Another thread can run it while the parser
+     * continues. The task must end before the next call of this method or of {@link #finish}. It throws
+     * {@link MalformedRecordException} if a znode does not fit into the tree.
+     */
+    public Runnable takeBatch() {
+        Batch full = filling;
+        filling = taken;
+        taken = full;
+        return () -> addAll(full);
+    }
+
+    /**
+     * Adds the remaining znodes and returns the tree, after the parser has ended.
      *
      * @param zxid the zxid in the name of the snapshot, which becomes the tree's last zxid
-     * @throws MalformedRecordException if the snapshot has no znodes
+     * @throws MalformedRecordException if the snapshot has no znodes, or one does not fit into the tree
      */
     public DataTree finish(long zxid) {
+        addAll(filling);
         TreeStore loaded = store;
         if (loaded == null) {
             throw withoutRoot();
@@ -88,30 +129,74 @@ public final class TreeLoader implements SnapshotParser.Visitor {
 
     @Override
     public byte[] beginZnode(byte[] path, int pathLength, int dataLength) {
-        this.path = path;
-        this.pathLength = pathLength;
-        int name = 0;
-        if (store != null) {
-            name = findParent(store);
-        } else if (pathLength != 0) {
+        visitedPath = path;
+        visitedLength = pathLength;
+        int name = pathLength;
+        while (name > 0 && path[name - 1] != '/') {
+            name--;
+        }
+        if (!hasRoot && pathLength != 0) {
             throw withoutRoot();
         }
+        if (hasRoot && (name == 0 || name == pathLength)) {
+            throw new MalformedRecordException("a znode in a snapshot has the path '" + text(path, pathLength) + "'");
+        }
+        hasRoot = true;
         return ZnodeContent.allocate(path, name, pathLength - name, Math.max(0, dataLength), dataLength < 0);
     }
 
-    /** Sets {@link #parent}, and returns where the name begins in the path. */
-    private int findParent(TreeStore store) {
-        int slash = pathLength - 1;
-        while (slash >= 0 && path[slash] != '/') {
-            slash--;
+    @Override
+    public boolean endZnode(byte[] content, long aclReference, ByteBuffer stat, int offset) {
+        filling.contents.add(content);
+        WireWriter fields = filling.fields;
+        fields.writeInt(visitedLength);
+        fields.writeBytes(visitedPath, 0, visitedLength);
+        fields.writeLong(aclReference);
+        fields.writeInt(digests.ofStored(visitedPath, visitedLength, content, stat.array(), offset));
+        fields.writeBytes(stat.array(), offset, StoredStat.BYTES);
+        return true;
+    }
+
+    private void addAll(Batch batch) {
+        byte[] bytes = batch.fields.array();
+        WireReader fields = new WireReader(bytes, 0, batch.fields.size());
+        for (byte[] content : batch.contents) {
+            pathLength = fields.readInt();
+            if (pathLength > path.length) {
+                path = new byte[Math.max(pathLength, 2 * path.length)];
+            }
+            System.arraycopy(bytes, fields.position(), path, 0, pathLength);
+            fields.skip(pathLength);
+            add(content, fields);
         }
-        if (slash < 0 || slash == pathLength - 1) {
-            throw new MalformedRecordException("a znode in a snapshot has the path '" + pathText() + "'");
+        batch.contents.clear();
+        batch.fields.clear();
+    }
+
+    private void add(byte[] content, WireReader fields) {
+        int aclRef = reference(fields.readLong());
+        int digest = fields.readInt();
+        TreeStore tree = store;
+        Znode node = Znode.read(tree == null ? null : findParent(tree, content), content, fields);
+        node.aclRef = aclRef;
+        acls.retain(aclRef);
+        if (tree == null) {
+            store = new TreeStore(hashing, sessions, acls, node);
+        } else {
+            tree.link(node, pathLength, digest);
+            previous = node;
+            previousLength = pathLength;
         }
-        if (store.child(parentOf(store, slash), path, slash + 1, pathLength - slash - 1) != null) {
-            throw new MalformedRecordException("a snapshot has the znode '" + pathText() + "' twice");
+    }
+
+    private Znode findParent(TreeStore store, byte[] content) {
+        int nameLength = ZnodeContent.nameLength(content);
+        int name = pathLength - nameLength;
+        Znode found = parentOf(store, name - 1);
+        if (store.child(found, path, name, nameLength) != null) {
+            throw new MalformedRecordException("a snapshot has the znode '" + text(path, pathLength) + "' twice");
         }
-        return slash + 1;
+        return found;
     }
 
     private Znode parentOf(TreeStore store, int length) {
@@ -124,7 +209,8 @@ public final class TreeLoader implements SnapshotParser.Visitor {
         boolean isLast = last != null && previousLength == length && last.pathEquals(path, length);
         Znode found = isLast ? last : store.walk(path, 0, length);
         if (found == null) {
-            throw new MalformedRecordException("the parent of '" + pathText() + "' is missing in a snapshot");
+            throw new MalformedRecordException(
+                    "the parent of '" + text(path, pathLength) + "' is missing in a snapshot");
         }
         if (length > parentPath.length) {
             parentPath = new byte[Math.max(length, 2 * parentPath.length)];
@@ -139,41 +225,19 @@ public final class TreeLoader implements SnapshotParser.Visitor {
         return Arrays.equals(path, 0, length, parentPath, 0, length);
     }
 
-    @Override
-    public boolean endZnode(byte[] content, long aclReference, ByteBuffer stat, int offset) {
-        Znode node = new Znode(
-                parent,
-                content,
-                stat.getLong(offset),
-                stat.getLong(offset + StoredStat.CTIME_OFFSET),
-                stat.getLong(offset + StoredStat.OWNER_OFFSET));
-        node.mzxid = stat.getLong(offset + StoredStat.MZXID_OFFSET);
-        node.mtime = stat.getLong(offset + StoredStat.MTIME_OFFSET);
-        node.version = stat.getInt(offset + StoredStat.VERSION_OFFSET);
-        node.cversion = stat.getInt(offset + StoredStat.CVERSION_OFFSET);
-        node.aversion = stat.getInt(offset + StoredStat.AVERSION_OFFSET);
-        node.pzxid = stat.getLong(offset + StoredStat.PZXID_OFFSET);
-        node.aclRef = reference(aclReference);
-        acls.retain(node.aclRef);
-        if (store == null) {
-            store = new TreeStore(hashing, sessions, acls, node);
-        } else {
-            store.linkStored(node, path, pathLength, stat.array(), offset);
-            previous = node;
-            previousLength = pathLength;
-        }
-        return true;
-    }
-
     private int reference(long stored) {
         if (stored == AclTable.OPEN_REFERENCE) {
             return AclTable.OPEN_REFERENCE;
         }
-        Integer known = references.get(stored);
-        return known == null ? acls.define(CLOSED) : known;
+        if (stored != storedReference) {
+            Integer known = references.get(stored);
+            reference = known == null ? acls.define(CLOSED) : known;
+            storedReference = stored;
+        }
+        return reference;
     }
 
-    private String pathText() {
-        return new String(path, 0, pathLength, StandardCharsets.UTF_8);
+    private static String text(byte[] path, int length) {
+        return new String(path, 0, length, StandardCharsets.UTF_8);
     }
 }

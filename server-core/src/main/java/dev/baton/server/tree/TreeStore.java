@@ -91,16 +91,8 @@ final class TreeStore {
         link(node, length, digests.of(path, length, node));
     }
 
-    /**
-     * Does the same as {@link #attach}, without quotas, for loading.
-     *
-     * @param stat the bytes that contain the znode's numbers at the offset
-     */
-    void linkStored(Znode node, byte[] path, int length, byte[] stat, int offset) {
-        link(node, length, digests.ofStored(path, length, node, stat, offset));
-    }
-
-    private void link(Znode node, int length, int nodeDigest) {
+    /** Does the same as {@link #attach}, without quotas, for a znode whose digest is known. */
+    void link(Znode node, int length, int nodeDigest) {
         Znode parent = parentOf(node);
         if (parent.children == null) {
             parent.children = new ChildBucket();

@@ -1,6 +1,7 @@
 package dev.baton.server.tree;
 
 import dev.baton.data.Stat;
+import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -42,6 +43,19 @@ public final class Znode {
         this.czxid = czxid;
         this.ctime = ctime;
         this.owner = owner;
+    }
+
+    /** Makes a znode with the numbers of an encoded {@link StoredStat}. */
+    static Znode read(@Nullable Znode parent, byte[] content, WireReader in) {
+        StoredStat stat = StoredStat.read(in);
+        Znode node = new Znode(parent, content, stat.czxid(), stat.ctime(), stat.ephemeralOwner());
+        node.mzxid = stat.mzxid();
+        node.mtime = stat.mtime();
+        node.version = stat.version();
+        node.cversion = stat.cversion();
+        node.aversion = stat.aversion();
+        node.pzxid = stat.pzxid();
+        return node;
     }
 
     /** Returns a copy of the data. Returns null if there is none, which differs from empty data. */

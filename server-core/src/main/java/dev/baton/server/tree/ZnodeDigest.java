@@ -69,12 +69,11 @@ public final class ZnodeDigest {
      *
      * @param stat the {@link StoredStat} in its stored form, at the offset
      */
-    int ofStored(byte[] path, int pathLength, Znode node, byte[] stat, int offset) {
+    int ofStored(byte[] path, int pathLength, byte[] content, byte[] stat, int offset) {
         if (PathBytes.isReserved(path, pathLength)) {
             return 0;
         }
         begin(path, pathLength);
-        byte[] content = node.content;
         int dataOffset = ZnodeContent.dataOffset(content);
         add(content, dataOffset, content.length - dataOffset);
         scratch.writeBytes(stat, offset, StoredStat.CTIME_OFFSET);
