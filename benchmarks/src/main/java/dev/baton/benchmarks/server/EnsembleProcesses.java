@@ -25,19 +25,14 @@ public final class EnsembleProcesses implements Deployment {
     private static final long PAUSE_NANOS = 20_000_000;
 
     private final ServerKind kind;
-    private final ServerOptions options;
     private final IntFunction<List<String>> configurations;
     private final List<ServerProcess> members = new ArrayList<>();
     private final List<Integer> portsLeaderFirst = new ArrayList<>();
     private final @Nullable PeerFaultProxies links;
 
     private EnsembleProcesses(
-            ServerKind kind,
-            ServerOptions options,
-            IntFunction<List<String>> configurations,
-            @Nullable PeerFaultProxies links) {
+            ServerKind kind, IntFunction<List<String>> configurations, @Nullable PeerFaultProxies links) {
         this.kind = kind;
-        this.options = options;
         this.configurations = configurations;
         this.links = links;
     }
@@ -58,19 +53,18 @@ public final class EnsembleProcesses implements Deployment {
         for (int id = 1; id <= size; id++) {
             configurations.add(configuration(kind, id, ports, links));
         }
-        var ensemble = new EnsembleProcesses(kind, options, id -> configurations.get(id - 1), links);
-        ensemble.growTo(size);
+        var ensemble = new EnsembleProcesses(kind, id -> configurations.get(id - 1), links);
+        ensemble.growTo(size, options);
         return ensemble;
     }
 
     /**
-     * Configures three voters and some observers of Baton, and starts none of them. Each member has a loopback address
-     * of its own, because all voters use the same {@code observerMasterPort}.
+     * Configures three voters and some observers of Baton, and starts none of them. Each member has a separate loopback
+     * address, because all voters use the same {@code observerMasterPort}.
      *
      * @param observerMasters whether the followers serve the observers
      */
-    public static EnsembleProcesses withObservers(ServerOptions options, int observers, boolean observerMasters)
-            throws IOException {
+    public static EnsembleProcesses withObservers(int observers, boolean observerMasters) throws IOException {
         // Many members share few cores, so the limits tolerate long pauses.
         var lines = new ArrayList<>(List.of("tickTime=2000", "initLimit=10", "syncLimit=5", SECRET));
         if (observerMasters) {
@@ -80,11 +74,11 @@ public final class EnsembleProcesses implements Deployment {
             String role = id <= VOTERS ? "participant" : "observer";
             lines.add("server.%d=127.0.0.%d:%d:%d:%s".formatted(id, id, Ports.free(), Ports.free(), role));
         }
-        return new EnsembleProcesses(ServerKind.BATON, options, id -> lines, null);
+        return new EnsembleProcesses(ServerKind.BATON, id -> lines, null);
     }
 
     /** Starts configured members in the order of their numbers until {@code size} of them run. */
-    public void growTo(int size) throws IOException {
+    public void growTo(int size, ServerOptions options) throws IOException {
         try {
             for (int id = members.size() + 1; id <= size; id++) {
                 members.add(ServerProcess.start(kind, options, Ports.free(), id, configurations.apply(id)));

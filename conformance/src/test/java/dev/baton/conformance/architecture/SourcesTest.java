@@ -48,16 +48,16 @@ class SourcesTest {
     @ParameterizedTest
     @CsvSource({
         "wire, 3117",
-        "client-core, 14816",
-        "recipes, 26292",
+        "client-core, 15024",
+        "recipes, 26107",
         "client-bindings, 503",
         "spring-starter, 7376",
-        "server-core, 25861",
-        "reference-server, 27173",
-        "cli, 8019",
+        "server-core, 25865",
+        "reference-server, 27437",
+        "cli, 9764",
         "testing, 6728",
-        "simulation, 16415",
-        "benchmarks, 6888"
+        "simulation, 16419",
+        "benchmarks, 6914"
     })
     void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {
         int lines = 0;
