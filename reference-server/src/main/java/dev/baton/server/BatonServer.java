@@ -238,10 +238,7 @@ public final class BatonServer implements AutoCloseable {
             if (peers != null) {
                 peers.start();
                 EnsembleMember self = options.ensembleConfig().orElseThrow().member(options.serverId());
-                Endpoint forObservers = OptionMapper.observerEndpoint(options, self);
-                if (forObservers != null) {
-                    peers.listenForObservers(forObservers);
-                }
+                peers.listenForObservers(OptionMapper.observerEndpoints(options, self));
             }
             return true;
         });
@@ -283,13 +280,12 @@ public final class BatonServer implements AutoCloseable {
             new CertificateMonitor(tls.material(), options.get(PeerOptions.KEY_STORE), eventLoop, driver).start();
         }
         EnsembleMember self = ensemble.member(options.serverId());
-        OwnHostName.await(OptionMapper.peerEndpoint(options, self, self.quorumPort()));
+        OwnHostName.awaitAny(OptionMapper.quorumEndpoints(options, self));
         int attempts = options.get(OptionTable.ELECTION_PORT_BIND_RETRY);
         for (int attempt = 1; ; attempt++) {
             try {
                 bound(peers.bind(
-                        OptionMapper.peerEndpoint(options, self, self.electionPort()),
-                        OptionMapper.peerEndpoint(options, self, self.quorumPort())));
+                        OptionMapper.electionEndpoints(options, self), OptionMapper.quorumEndpoints(options, self)));
                 driver.attach(peers);
                 return peers;
             } catch (IOException e) {

@@ -71,7 +71,8 @@ final class BackupObserver implements AutoCloseable {
                 PortReservation election = PortReservation.open()) {
             String own = "server." + number + "=127.0.0.1:" + quorum.port() + ":" + election.port() + ":observer";
             String members = ensemble.replaceFirst("(?m)^version=.*$", "").strip();
-            Files.writeString(config, members + "\n" + own + "\ndataDir=" + dataDir.toAbsolutePath() + "\n");
+            String settings = "multiAddress.enabled=true\ndataDir=" + dataDir.toAbsolutePath();
+            Files.writeString(config, members + "\n" + own + "\n" + settings + "\n");
             Files.writeString(dataDir.resolve("myid"), number + "\n");
             ServerOptions options = ConfigLoader.load(config, MemberSettings.forObserver(memberConfig), false)
                     .options()

@@ -2,6 +2,7 @@ package dev.baton.cli.doctor;
 
 import dev.baton.cli.ensemble.Member;
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.ConfigText;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -127,19 +128,30 @@ final class ConfigCheck {
     }
 
     private void checkHost(Member member) {
-        String name = "member " + member.id();
+        List<EnsembleMember.Address> addresses;
         try {
-            InetAddress address = InetAddress.getByName(member.host());
+            addresses = EnsembleMember.parse(member.id(), member.line().split("=", 2)[1])
+                    .addresses();
+        } catch (IllegalArgumentException e) {
+            findings.add(Finding.warn("member " + member.id(), "Its entry is wrong, so its ports were not tried."));
+            return;
+        }
+        addresses.forEach(address -> checkAddress("member " + member.id(), address));
+    }
+
+    private void checkAddress(String name, EnsembleMember.Address peer) {
+        try {
+            InetAddress address = InetAddress.getByName(peer.host());
             try (Socket socket = new Socket()) {
-                socket.connect(new InetSocketAddress(address, member.electionPort()), CONNECT_MILLIS);
-                findings.add(Finding.ok(name, member.host() + " answers on its election port."));
+                socket.connect(new InetSocketAddress(address, peer.electionPort()), CONNECT_MILLIS);
+                findings.add(Finding.ok(name, peer.host() + " answers on its election port."));
             }
         } catch (UnknownHostException e) {
-            findings.add(Finding.error(name, "DNS does not know the host " + member.host() + "."));
+            findings.add(Finding.error(name, "DNS does not know the host " + peer.host() + "."));
         } catch (IOException e) {
             findings.add(Finding.warn(
                     name,
-                    member.host() + ":" + member.electionPort() + " does not answer: " + e.getMessage()
+                    peer.host() + ":" + peer.electionPort() + " does not answer: " + e.getMessage()
                             + ". The member is down, or a firewall is closed."));
         }
     }

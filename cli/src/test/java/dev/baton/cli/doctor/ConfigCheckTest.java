@@ -31,6 +31,17 @@ class ConfigCheckTest {
                 .isEmpty();
     }
 
+    @Test
+    void triesEachAddressOfAMember() throws IOException {
+        Files.writeString(dir.resolve("myid"), "1\n");
+        assertThat(errorsOf(
+                        "multiAddress.enabled=true", "server.1=127.0.0.1:1:2|127.0.0.1:3:4", "server.2=127.0.0.1:5:6"))
+                .isEmpty();
+        assertThat(new ConfigCheck(dir.resolve("zoo.cfg")).findings())
+                .anyMatch(finding -> finding.detail().startsWith("127.0.0.1:2 does not answer"))
+                .anyMatch(finding -> finding.detail().startsWith("127.0.0.1:4 does not answer"));
+    }
+
     /** The server reads such files, too. */
     @Test
     void aByteOrderMarkAndAnotherEncodingAreNoErrors() throws IOException {

@@ -52,11 +52,11 @@ class SourcesTest {
         "recipes, 26292",
         "client-bindings, 503",
         "spring-starter, 7376",
-        "server-core, 25764",
-        "reference-server, 27009",
-        "cli, 8019",
+        "server-core, 25882",
+        "reference-server, 27712",
+        "cli, 8032",
         "testing, 6728",
-        "simulation, 16415",
+        "simulation, 16418",
         "benchmarks, 6888"
     })
     void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {

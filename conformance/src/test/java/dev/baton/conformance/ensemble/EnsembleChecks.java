@@ -36,7 +36,7 @@ final class EnsembleChecks {
     }
 
     /** The others can elect a leader before the last member has started. With equal histories, it wins the next time. */
-    private static void letLastMemberLead(EnsembleUnderTest ensemble) {
+    static void letLastMemberLead(EnsembleUnderTest ensemble) {
         int first = ensemble.leader().orElseThrow();
         if (first != 3) {
             ensemble.kill(first);

@@ -7,6 +7,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NodeExistsException;
+import dev.baton.client.event.ConnectionState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -44,6 +45,7 @@ final class Ledger implements AutoCloseable {
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final AtomicLong acknowledgedCount = new AtomicLong();
     private final AtomicLong longestGapNanos = new AtomicLong();
+    private final AtomicLong disturbanceCount = new AtomicLong();
     private final Semaphore demand = new Semaphore(0);
     private volatile long awaitedCount;
     private volatile long lastAnswerNanos = System.nanoTime();
@@ -53,6 +55,11 @@ final class Ledger implements AutoCloseable {
         client = BatonClient.connect(ClientOptions.of(connectString)
                 .withSessionTimeout(Duration.ofSeconds(10))
                 .withOperationTimeout(Duration.ofSeconds(60)));
+        client.addConnectionStateListener(change -> {
+            if (change.state() == ConnectionState.SUSPENDED) {
+                disturbanceCount.incrementAndGet();
+            }
+        });
         thread = new Thread(() -> run(number), "ledger");
         thread.setDaemon(true);
     }
@@ -112,6 +119,7 @@ final class Ledger implements AutoCloseable {
                 if (!(e.getCause() instanceof BatonException)) {
                     throw e;
                 }
+                disturbanceCount.incrementAndGet();
             }
         }
     }
@@ -126,6 +134,11 @@ final class Ledger implements AutoCloseable {
 
     long acknowledgedCount() {
         return acknowledgedCount.get();
+    }
+
+    /** Returns the number of failed writes and lost connections. */
+    long disturbanceCount() {
+        return disturbanceCount.get();
     }
 
     Set<String> acknowledged() {

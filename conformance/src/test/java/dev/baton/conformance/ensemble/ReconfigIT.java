@@ -13,13 +13,17 @@ import dev.baton.conformance.harness.EnsembleUnderTest;
 import dev.baton.conformance.harness.EnsembleUnderTest.Part;
 import dev.baton.conformance.harness.ServerLogs;
 import dev.baton.conformance.harness.ServerSettings;
+import dev.baton.conformance.harness.ServerUnderTest;
 import java.io.IOException;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -27,6 +31,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,16 +90,74 @@ class ReconfigIT {
         }
     }
 
+    static Stream<List<Part>> kinds() {
+        return Boolean.getBoolean(FULL)
+                ? Stream.of(List.of(BATON, BATON, BATON), List.of(APACHE, BATON, APACHE))
+                : Stream.of(List.of(BATON, BATON, BATON));
+    }
+
+    /** Each address that begins with 127 belongs to a machine with Linux. */
+    @ParameterizedTest
+    @MethodSource("kinds")
+    @EnabledOnOs(OS.LINUX)
+    void aMemberGetsASecondAddress(List<Part> parts) {
+        try (EnsembleUnderTest ensemble = EnsembleUnderTest.of(
+                        parts,
+                        settings -> settings.withConfig("reconfigEnabled", "true")
+                                .withProperty("zookeeper.multiAddress.enabled", "true"))
+                .start()) {
+            String[] entry = ensemble.joining(2).split(":", 4);
+            String first = "127.0.0.1:" + entry[1] + ":" + entry[2];
+            String second = "127.0.0.2:" + entry[1] + ":" + entry[2];
+            shell(ensemble, "reconfig -add server.2=" + second + "|" + first + ":" + entry[3]);
+
+            String agreed = "server.2=" + first + "|" + second + ":" + entry[3];
+            for (ServerUnderTest member : ensemble.running()) {
+                await("the dynamic file of " + member)
+                        .atMost(LIMIT)
+                        .ignoreExceptions()
+                        .untilAsserted(() -> {
+                            Properties file = new Properties();
+                            file.load(new StringReader(Files.readString(member.configFile())));
+                            assertThat(Path.of(file.getProperty("dynamicConfigFile")))
+                                    .content()
+                                    .contains(agreed);
+                        });
+            }
+            await("the new socket")
+                    .atMost(LIMIT)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> new Socket("127.0.0.2", Integer.parseInt(entry[2])).close());
+            ensemble.awaitServing();
+            ensemble.kill(2);
+            ensemble.restart(2);
+            EnsembleChecks.writeThroughAll(ensemble, "after");
+            try (ClientUnderTest client =
+                    ClientKind.BATON.connect(ensemble.member(2).connectString())) {
+                assertThat(client.getData(CONFIG).bytes())
+                        .asString(StandardCharsets.UTF_8)
+                        .contains(agreed);
+            }
+            EnsembleChecks.equalTrees(ensemble);
+        }
+    }
+
     @Test
     void apachesShellAddsAMemberAndRemovesTheLeader() {
         try (EnsembleUnderTest ensemble =
                 EnsembleUnderTest.reconfigurable(List.of(BATON, BATON, BATON)).start()) {
             int joiner = ensemble.join(BATON);
             assertThat(ensemble.mode(joiner)).isEqualTo("follower");
-            String added =
-                    shell(ensemble, "reconfig -remove 9 -v 7", "reconfig -add " + ensemble.joining(joiner), "config");
+            String withoutOption = "reconfig -add " + ensemble.joining(joiner).replace("=", "=127.0.0.2:1:2|");
+            String added = shell(
+                    ensemble,
+                    withoutOption,
+                    "reconfig -remove 9 -v 7",
+                    "reconfig -add " + ensemble.joining(joiner),
+                    "config");
             assertThat(added)
                     .contains(
+                            "Arguments are not valid",
                             "version No is not valid",
                             "Committed new configuration:",
                             ensemble.joining(joiner),

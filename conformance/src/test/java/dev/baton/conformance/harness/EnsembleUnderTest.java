@@ -66,8 +66,21 @@ public final class EnsembleUnderTest implements AutoCloseable {
     /** The host names that the members use for each other, or null if they use addresses. */
     private final @Nullable HostNames names;
 
+    /** The networks between the members, or null if all of them use the loopback address. */
+    private final @Nullable TwoNetworks networks;
+
     private EnsembleUnderTest(
             List<Part> parts, UnaryOperator<ServerSettings> change, boolean proxied, @Nullable HostNames names) {
+        this(parts, change, proxied, names, null);
+    }
+
+    private EnsembleUnderTest(
+            List<Part> parts,
+            UnaryOperator<ServerSettings> change,
+            boolean proxied,
+            @Nullable HostNames names,
+            @Nullable TwoNetworks networks) {
+        this.networks = networks;
         this.parts = new ArrayList<>(parts);
         this.change = change;
         this.names = names;
@@ -97,6 +110,9 @@ public final class EnsembleUnderTest implements AutoCloseable {
         }
         settings.add(own);
         servers.add(new ServerUnderTest(part.kind, own, clientPorts.get(self - 1)));
+        if (networks != null) {
+            member(self).runElsewhere(networks.launcher(self), networks.clientHost(self));
+        }
         writeId(own, self);
     }
 
@@ -105,7 +121,8 @@ public final class EnsembleUnderTest implements AutoCloseable {
     }
 
     private String dynamicEntry(int id) {
-        return entry(id, id) + ";127.0.0.1:" + clientPorts.get(id - 1);
+        return entry(id, id) + ";" + (networks == null ? "127.0.0.1" : networks.clientHost(id)) + ":"
+                + clientPorts.get(id - 1);
     }
 
     /** Returns the entry that a reconfiguration needs to add this member. */
@@ -186,6 +203,9 @@ public final class EnsembleUnderTest implements AutoCloseable {
      * for members with larger numbers, since it would only ask them to connect back.
      */
     private String address(int viewer, int member) {
+        if (networks != null) {
+            return TwoNetworks.addresses(member);
+        }
         MemberPorts direct = ports.get(member - 1);
         if (names != null) {
             return HostNames.nameOf(member) + ":" + direct.quorum() + ":" + direct.election();
@@ -225,6 +245,18 @@ public final class EnsembleUnderTest implements AutoCloseable {
     /** Does the same as {@link #of(List, UnaryOperator)} with members that find each other by {@link #names}. */
     public static EnsembleUnderTest named(List<Part> parts, UnaryOperator<ServerSettings> change) {
         return new EnsembleUnderTest(parts, change, false, new HostNames(parts.size()));
+    }
+
+    /** Does the same as {@link #of(List, UnaryOperator)} with processes that have two {@link #networks} each. */
+    public static EnsembleUnderTest inTwoNetworks(List<Part> parts, UnaryOperator<ServerSettings> change) {
+        UnaryOperator<ServerSettings> several = settings ->
+                change.apply(settings.inOwnProcess().withProperty("zookeeper.multiAddress.enabled", "true"));
+        return new EnsembleUnderTest(parts, several, false, null, new TwoNetworks(parts.size()));
+    }
+
+    /** Returns the networks of an ensemble {@link #inTwoNetworks}. */
+    public TwoNetworks networks() {
+        return Objects.requireNonNull(networks, "not an ensemble in two networks");
     }
 
     /** Returns the host names of a {@link #named} ensemble. */
@@ -397,6 +429,9 @@ public final class EnsembleUnderTest implements AutoCloseable {
         }
         if (names != null) {
             names.close();
+        }
+        if (networks != null) {
+            networks.close();
         }
     }
 

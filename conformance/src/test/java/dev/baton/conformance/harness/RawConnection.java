@@ -56,10 +56,14 @@ public final class RawConnection implements AutoCloseable {
 
     /** Opens a TCP connection and sends nothing. */
     public static RawConnection open(int port) {
+        return open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    }
+
+    private static RawConnection open(InetSocketAddress address) {
         try {
             Socket socket = new Socket();
             socket.setTcpNoDelay(true);
-            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 10_000);
+            socket.connect(address, 10_000);
             socket.setSoTimeout(READ_LIMIT_MILLIS);
             return new RawConnection(socket);
         } catch (IOException e) {
@@ -69,7 +73,7 @@ public final class RawConnection implements AutoCloseable {
 
     /** Opens a connection with a new session. */
     public static RawConnection session(ServerUnderTest server) {
-        RawConnection connection = open(server.port());
+        RawConnection connection = open(new InetSocketAddress(server.host(), server.port()));
         ConnectResponse response = connection.connect(newSession(30_000));
         if (response == null || response.isExpired()) {
             throw new IllegalStateException(server + " gave no session: " + response);

@@ -115,11 +115,11 @@ public record ServerSettings(
     }
 
     /** Returns the text of zoo.cfg. */
-    String zooCfg(int port) {
+    String zooCfg(String host, int port) {
         StringJoiner text = new StringJoiner("\n", "", "\n");
         text.add("dataDir=" + dataDir);
         text.add("clientPort=" + port);
-        text.add("clientPortAddress=127.0.0.1");
+        text.add("clientPortAddress=" + host);
         config.forEach((key, value) -> text.add(key + "=" + value));
         return text.toString();
     }

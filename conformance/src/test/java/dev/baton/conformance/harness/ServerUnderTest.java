@@ -27,6 +27,8 @@ public final class ServerUnderTest implements AutoCloseable {
     private volatile int port;
     private final Path home;
     private volatile @Nullable RunningServer running;
+    private volatile String host = "127.0.0.1";
+    private List<String> launcher = List.of();
 
     ServerUnderTest(ServerKind kind, ServerSettings settings) {
         this(kind, settings, Ports.free());
@@ -72,12 +74,22 @@ public final class ServerUnderTest implements AutoCloseable {
         port = newPort;
     }
 
+    /** Starts the process through this command from now on, and expects its clients at this host. */
+    void runElsewhere(List<String> command, String clientHost) {
+        launcher = command;
+        host = clientHost;
+    }
+
+    String host() {
+        return host;
+    }
+
     public int port() {
         return port;
     }
 
     public String connectString() {
-        return "127.0.0.1:" + port;
+        return host + ":" + port;
     }
 
     /** Returns the main configuration file. Each start writes it. */
@@ -123,7 +135,7 @@ public final class ServerUnderTest implements AutoCloseable {
     /** Starts the server and returns before it serves. */
     public void spawn() {
         if (kind == ServerKind.APACHE || settings.ownProcess()) {
-            spawn(List.of(), useArchive());
+            spawn(launcher, useArchive());
             return;
         }
         if (alive()) {
@@ -145,7 +157,7 @@ public final class ServerUnderTest implements AutoCloseable {
         }
     }
 
-    private void spawn(List<String> launcher, String archiveOption) {
+    private void spawn(List<String> command, String archiveOption) {
         if (alive()) {
             throw new IllegalStateException(this + " is running already");
         }
@@ -163,14 +175,14 @@ public final class ServerUnderTest implements AutoCloseable {
         }
         Path jar = settings.jar();
         args.addAll(jar == null ? kind.launch(config) : List.of("-jar", jar.toString(), config.toString()));
-        running = ServerProcess.start(launcher, args, home.resolve("server.log"));
+        running = ServerProcess.start(command, args, home.resolve("server.log"));
         ServerLogs.register(this);
     }
 
     private Path writeConfig() {
         Path config = configFile();
         try {
-            Files.writeString(config, settings.zooCfg(port));
+            Files.writeString(config, settings.zooCfg(host, port));
             return config;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

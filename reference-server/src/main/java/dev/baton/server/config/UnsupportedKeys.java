@@ -38,9 +38,6 @@ final class UnsupportedKeys {
     private static final String HANDSHAKES =
             BECAUSE + "netty.server.outstandingHandshake.limit limits the simultaneous handshakes";
 
-    private static final Map<String, String> REFUSED =
-            Map.of("multiAddress.enabled", "this version does not support several addresses for one member");
-
     /** The limits of load by key. The documentation lists them in a table. */
     private static final SortedMap<String, String> LIMITS = new TreeMap<>();
 
@@ -232,7 +229,7 @@ final class UnsupportedKeys {
                 return refused.getValue();
             }
         }
-        return REFUSED.get(key);
+        return null;
     }
 
     /** Returns the warning for a known setting without effect, or null if the setting is not known. */
@@ -246,7 +243,6 @@ final class UnsupportedKeys {
             return reason;
         }
         boolean known = IGNORED.contains(key)
-                || REFUSED.containsKey(key)
                 || REFUSED_PREFIXES.keySet().stream().anyMatch(key::startsWith)
                 || IGNORED_PREFIXES.stream().anyMatch(key::startsWith);
         return known ? NO_EFFECT : null;

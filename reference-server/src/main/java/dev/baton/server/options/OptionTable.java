@@ -166,6 +166,12 @@ public final class OptionTable {
             false,
             "Ensembles: whether the ports for other members accept connections on all addresses. Otherwise"
                     + " they use the address of the server entry.");
+    public static final ServerOption<Boolean> MULTI_ADDRESS = row(
+            "multiAddress.enabled",
+            OptionType.flags(),
+            false,
+            "Ensembles: whether a server entry may have several addresses, one for each network. Connections"
+                    + " between members then move if a network fails. Set it on all members.");
     public static final ServerOption<Boolean> LEADER_SERVES = row(
             "leaderServes",
             OptionType.yesOrNo(true),

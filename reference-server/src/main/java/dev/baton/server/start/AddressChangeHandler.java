@@ -8,6 +8,7 @@ import dev.baton.server.net.client.ClientAcceptor;
 import dev.baton.server.net.peer.PeerNetwork;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.server.zab.EnsembleConfigChange;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,14 +74,14 @@ public final class AddressChangeHandler implements Consumer<EnsembleConfigChange
         if (network == null) {
             return;
         }
-        if (!own.sameAddress(before)) {
+        if (!own.addresses().equals(before.addresses())) {
             LOG.info("binding the ports of a new address from={} to={}", before, own);
-            Endpoint election = OptionMapper.peerEndpoint(options, own, own.electionPort());
-            Endpoint quorum = OptionMapper.peerEndpoint(options, own, own.quorumPort());
+            List<Endpoint> election = OptionMapper.electionEndpoints(options, own);
+            List<Endpoint> quorum = OptionMapper.quorumEndpoints(options, own);
             eventLoop.executor().execute(() -> network.move(election, quorum));
         }
-        Endpoint observers = OptionMapper.observerEndpoint(options, own);
-        if (observers != null) {
+        List<Endpoint> observers = OptionMapper.observerEndpoints(options, own);
+        if (!observers.isEmpty()) {
             eventLoop.executor().execute(() -> network.listenForObservers(observers));
         }
         Endpoint where = forClients;

@@ -2,6 +2,7 @@ package dev.baton.server.start;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.ensemble.EnsembleMember.Address;
 import dev.baton.server.file.ConfigFiles;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.options.OptionTable;
@@ -224,6 +225,11 @@ public final class DirectoryOwner {
     }
 
     private static boolean isSamePlace(EnsembleMember one, EnsembleMember other) {
+        return one.addresses().stream()
+                .anyMatch(address -> other.addresses().stream().anyMatch(second -> isSamePlace(address, second)));
+    }
+
+    private static boolean isSamePlace(Address one, Address other) {
         return one.host().equals(other.host())
                 && (one.quorumPort() == other.quorumPort() || one.electionPort() == other.electionPort());
     }
@@ -282,8 +288,11 @@ public final class DirectoryOwner {
         for (long id : ids) {
             EnsembleMember entry = configured.members().get(id);
             EnsembleMember other = agreed.members().get(id);
-            boolean same =
-                    entry != null && other != null && isSamePlace(entry, other) && entry.voter() == other.voter();
+            boolean same = entry != null
+                    && other != null
+                    && isSamePlace(entry, other)
+                    && entry.hosts().equals(other.hosts())
+                    && entry.voter() == other.voter();
             if (!same) {
                 LOG.warn(
                         "The option server.{} has no effect, because the members have agreed on another entry. Change it by"

@@ -4,6 +4,7 @@ import dev.baton.server.auth.AuthPolicy;
 import dev.baton.server.driver.AuditLog;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.ensemble.EnsembleMember.Address;
 import dev.baton.server.file.ConfigFiles;
 import dev.baton.server.file.FileStorageOptions;
 import dev.baton.server.file.SessionSecret;
@@ -29,10 +30,12 @@ import dev.baton.server.zab.ZabConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +77,13 @@ public final class OptionMapper {
             throw new InvalidOptionException("Options silenceLimit and syncLimit: silenceLimit (" + silence
                     + " ticks) is greater than syncLimit (" + sync
                     + " ticks). Set a smaller silenceLimit, or 0 for the same value as syncLimit.");
+        }
+        if (!options.get(OptionTable.MULTI_ADDRESS)
+                && options.ensembleConfig()
+                        .filter(EnsembleConfig::hasSeveralAddresses)
+                        .isPresent()) {
+            throw new InvalidOptionException("Option multiAddress.enabled: a server entry has several addresses."
+                    + " Set multiAddress.enabled=true on all members, or give each member one address.");
         }
         ClientTls.check(options);
         ClientSasl.check(options);
@@ -136,7 +146,8 @@ public final class OptionMapper {
                         options.get(OptionTable.RECONFIG_ENABLED),
                         options.get(OptionTable.READ_ONLY_MODE),
                         options.get(OptionTable.STANDALONE_ENABLED) ? 2 : 1,
-                        options.get(OptionTable.LEADER_SERVES)))
+                        options.get(OptionTable.LEADER_SERVES),
+                        options.get(OptionTable.MULTI_ADDRESS)))
                 .withSeed(RANDOM.nextLong());
     }
 
@@ -194,7 +205,7 @@ public final class OptionMapper {
                 (long) options.get(OptionTable.TICK_TIME) * (limit == 0 ? options.get(OptionTable.INIT_LIMIT) : limit);
         return new PeerSettings(
                 options.serverId(),
-                PeerSettings.addresses(ensemble),
+                ensemble.members(),
                 options.get(OptionTable.CONNECT_TIMEOUT),
                 (int) Math.min(connectMillis, Integer.MAX_VALUE),
                 options.get(OptionTable.HANDSHAKE_TIMEOUT),
@@ -202,6 +213,7 @@ public final class OptionMapper {
                 Math.max(PACKET_BYTES, 2 * options.get(OptionTable.FRAME_BYTES_MAX)),
                 true,
                 options.get(OptionTable.TCP_KEEP_ALIVE),
+                options.get(OptionTable.MULTI_ADDRESS),
                 PeerSecurityMapper.security(options));
     }
 
@@ -223,15 +235,30 @@ public final class OptionMapper {
         return options.withEnsembleConfig(kept, options.serverId());
     }
 
-    /** Returns where this server accepts other members: at the address of its server entry, or at all addresses. */
-    public static Endpoint peerEndpoint(ServerOptions options, EnsembleMember self, int port) {
-        return new Endpoint(options.get(OptionTable.QUORUM_LISTEN_ON_ALL_IPS) ? "" : self.host(), port);
+    /** Returns where this server accepts the votes of other members. */
+    public static List<Endpoint> electionEndpoints(ServerOptions options, EnsembleMember self) {
+        return peerEndpoints(options, self, Address::electionPort);
     }
 
-    /** Returns where this server accepts observers, or null if it does not. Only a voter does. */
-    public static @Nullable Endpoint observerEndpoint(ServerOptions options, EnsembleMember self) {
+    /** Returns where this server accepts learners. */
+    public static List<Endpoint> quorumEndpoints(ServerOptions options, EnsembleMember self) {
+        return peerEndpoints(options, self, Address::quorumPort);
+    }
+
+    /** Returns where this server accepts observers as a follower. Only a voter with observerMasterPort does. */
+    public static List<Endpoint> observerEndpoints(ServerOptions options, EnsembleMember self) {
         int port = options.get(OptionTable.OBSERVER_MASTER_PORT);
-        return port == 0 || !self.voter() ? null : peerEndpoint(options, self, port);
+        return port == 0 || !self.voter() ? List.of() : peerEndpoints(options, self, address -> port);
+    }
+
+    /** Returns a port at each address of the server entry, or at all addresses of the machine. */
+    private static List<Endpoint> peerEndpoints(
+            ServerOptions options, EnsembleMember self, ToIntFunction<Address> port) {
+        boolean everywhere = options.get(OptionTable.QUORUM_LISTEN_ON_ALL_IPS);
+        return self.addresses().stream()
+                .map(address -> new Endpoint(everywhere ? "" : address.host(), port.applyAsInt(address)))
+                .distinct()
+                .toList();
     }
 
     /** Returns how this server derives session passwords. All members of an ensemble must use the same way. */
@@ -300,7 +327,8 @@ public final class OptionMapper {
     private static Set<String> hostNames(ServerOptions options) {
         return options.ensembleConfig().stream()
                 .flatMap(ensemble -> ensemble.members().values().stream())
-                .map(member -> member.host().toLowerCase(Locale.ROOT))
+                .flatMap(member -> member.hosts().stream())
+                .map(host -> host.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet());
     }
 

@@ -7,6 +7,8 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
+import java.util.List;
+import java.util.StringJoiner;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -32,9 +34,30 @@ public final class OwnHostName {
      * @throws InterruptedIOException if the thread is interrupted; the interrupt flag stays set
      */
     public static void await(@Nullable Endpoint endpoint) throws InterruptedIOException {
-        if (endpoint != null && !endpoint.isLiteral()) {
-            await(() -> problemOf(endpoint), System::nanoTime, LockSupport::parkNanos);
+        if (endpoint != null) {
+            awaitAny(List.of(endpoint));
         }
+    }
+
+    /**
+     * Does the same as {@link #await(Endpoint)} until the server can listen at one of several endpoints.
+     *
+     * @throws InterruptedIOException if the thread is interrupted; the interrupt flag stays set
+     */
+    public static void awaitAny(List<Endpoint> endpoints) throws InterruptedIOException {
+        await(() -> problemOfAll(endpoints), System::nanoTime, LockSupport::parkNanos);
+    }
+
+    private static @Nullable String problemOfAll(List<Endpoint> endpoints) {
+        StringJoiner problems = new StringJoiner("; ");
+        for (Endpoint endpoint : endpoints) {
+            String problem = endpoint.isLiteral() ? null : problemOf(endpoint);
+            if (problem == null) {
+                return null;
+            }
+            problems.add(problem);
+        }
+        return problems.toString();
     }
 
     /** Stops the calling thread for some time. */

@@ -125,11 +125,10 @@ class ConfigLoaderTest {
 
     @Test
     void allProblemsAreReportedTogether() {
-        assertThatThrownBy(() -> load("tickTime=0", "syncLimit=x", "multiAddress.enabled=true"))
+        assertThatThrownBy(() -> load("tickTime=0", "syncLimit=x", "ssl.context.supplier.class=x"))
                 .hasMessageContaining("Option tickTime")
                 .hasMessageContaining("Option syncLimit")
-                .hasMessageContaining(
-                        "Option multiAddress.enabled: this version does not support several addresses for one member");
+                .hasMessageContaining("Option ssl.context.supplier.class: this version does not support");
     }
 
     @Test
@@ -175,8 +174,8 @@ class ConfigLoaderTest {
     @Test
     void rejectsUnsupportedTlsAndAuthentication() throws IOException {
         assertThatThrownBy(() -> load("ssl.context.supplier.class=x")).hasMessageContaining("does not support");
-        assertThat(load("multiAddress.enabled=false").warnings())
-                .containsExactly("Option multiAddress.enabled: has no effect on this server.");
+        assertThat(load("multiAddress.reachabilityCheckEnabled=false").warnings())
+                .containsExactly("Option multiAddress.reachabilityCheckEnabled: has no effect on this server.");
     }
 
     @Test

@@ -205,12 +205,23 @@ class MembersConfigTest {
         }
     }
 
+    @Test
+    void severalAddressesNeedTheirOption() {
+        assertRefused(
+                "Option multiAddress.enabled: a server entry has several addresses. Set multiAddress.enabled=true on"
+                        + " all members, or give each member one address.",
+                "server.1=a:1:2|d:1:2",
+                "server.2=b:1:2");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '~',
             quoteCharacter = '"',
             value = {
-                "a:1:2|b:1:2~Several addresses for one member (with |) are not supported by this version; give one",
+                "a:1:2|~" + FORM,
+                "a:1:2;3|d:1:2~" + FORM,
+                "a:1:2:observer|d:1:2:participant~Give the member only one role",
                 "a:1~" + FORM,
                 ":1:2~" + FORM,
                 "a:1:2:leader~" + FORM,

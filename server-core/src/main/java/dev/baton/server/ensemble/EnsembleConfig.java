@@ -195,6 +195,11 @@ public record EnsembleConfig(
         return member;
     }
 
+    /** Returns whether a member has more than one address. */
+    public boolean hasSeveralAddresses() {
+        return members().values().stream().anyMatch(member -> member.addresses().size() > 1);
+    }
+
     /** Returns whether a server is a member that votes. */
     public boolean isVoter(long serverId) {
         EnsembleMember member = members.get(serverId);
@@ -271,10 +276,13 @@ public record EnsembleConfig(
         Set<String> seen = new HashSet<>();
         for (EnsembleMember member : members) {
             voter |= member.voter();
-            for (int port : new int[] {member.quorumPort(), member.electionPort()}) {
-                if (port != 0 && !seen.add(member.host() + " " + port)) {
-                    throw new IllegalArgumentException("Option server." + member.serverId() + ": " + member.host() + ":"
-                            + port + " is used twice. Give every member its own quorum port and election port.");
+            for (EnsembleMember.Address address : member.addresses()) {
+                for (int port : new int[] {address.quorumPort(), address.electionPort()}) {
+                    if (port != 0 && !seen.add(address.host() + " " + port)) {
+                        throw new IllegalArgumentException(
+                                "Option server." + member.serverId() + ": " + address.host() + ":" + port
+                                        + " is used twice. Give every member its own quorum port and election port.");
+                    }
                 }
             }
         }

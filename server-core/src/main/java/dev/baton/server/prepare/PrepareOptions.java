@@ -9,6 +9,12 @@ package dev.baton.server.prepare;
  *     it
  * @param votersMin the fewest voters that a configuration may have
  * @param multiOpsMax the most operations of a multi; the server refuses a longer one
+ * @param multiAddress whether a new configuration may give a member several addresses
  */
 public record PrepareOptions(
-        boolean extendedTypes, boolean enforceQuota, boolean reconfigEnabled, int votersMin, int multiOpsMax) {}
+        boolean extendedTypes,
+        boolean enforceQuota,
+        boolean reconfigEnabled,
+        int votersMin,
+        int multiOpsMax,
+        boolean multiAddress) {}

@@ -80,11 +80,12 @@ final class ReconfigParser {
     /** Returns the addresses and ports of a member that no other member can have. */
     private static List<String> endpoints(EnsembleMember member) {
         List<String> all = new ArrayList<>();
-        if (member.quorumPort() != 0) {
-            all.add(member.host() + " " + member.quorumPort());
-        }
-        if (member.electionPort() != 0) {
-            all.add(member.host() + " " + member.electionPort());
+        for (EnsembleMember.Address address : member.addresses()) {
+            for (int port : new int[] {address.quorumPort(), address.electionPort()}) {
+                if (port != 0) {
+                    all.add(address.host() + " " + port);
+                }
+            }
         }
         if (member.clientPort() > 0 && !member.clientHost().isEmpty()) {
             all.add(member.clientHost() + " " + member.clientPort());

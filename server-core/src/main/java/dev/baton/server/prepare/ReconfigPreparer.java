@@ -61,7 +61,7 @@ final class ReconfigPreparer {
         } catch (IllegalArgumentException e) {
             return error(ErrorCode.BAD_ARGUMENTS);
         }
-        if (next.voters().size() < options.votersMin()) {
+        if (next.voters().size() < options.votersMin() || (next.hasSeveralAddresses() && !options.multiAddress())) {
             return error(ErrorCode.BAD_ARGUMENTS);
         }
         if (!ensemble.isQuorumSynced(QuorumVerifier.of(next))) {

@@ -62,7 +62,8 @@ final class ClientService {
                         features.enforceQuota(),
                         features.reconfig(),
                         features.votersMin(),
-                        context.limits.multiOpsMax()),
+                        context.limits.multiOpsMax(),
+                        features.multiAddress()),
                 (quotaPath, hard) -> context.out.report(events -> events.quotaExceeded(quotaPath, hard)),
                 context.zab.isStandalone() ? null : context,
                 (txn, cause) -> context.out.report(events -> events.requestFailed(txn.sessionId(), cause)));

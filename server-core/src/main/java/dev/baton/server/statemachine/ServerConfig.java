@@ -36,6 +36,7 @@ public record ServerConfig(
      * @param readOnlyMode whether a member without a leader serves reads to clients that accept read-only mode
      * @param votersMin the fewest voters that a new configuration may have
      * @param leaderServes whether a leader accepts clients although there are other members
+     * @param multiAddress whether a reconfiguration may give a member several addresses
      */
     public record Features(
             boolean extendedTypes,
@@ -43,24 +44,25 @@ public record ServerConfig(
             boolean reconfig,
             boolean readOnlyMode,
             int votersMin,
-            boolean leaderServes) {
+            boolean leaderServes,
+            boolean multiAddress) {
         public static final Features DEFAULTS = new Features(false, false, false);
 
         private static final int VOTERS_MIN = 2;
 
         /** Makes features without read-only mode, and with at least two voters. */
         public Features(boolean extendedTypes, boolean enforceQuota, boolean reconfig) {
-            this(extendedTypes, enforceQuota, reconfig, false, VOTERS_MIN, true);
+            this(extendedTypes, enforceQuota, reconfig, false, VOTERS_MIN, true, false);
         }
 
         /** Returns these features with read-only mode. */
         public Features withReadOnlyMode() {
-            return new Features(extendedTypes, enforceQuota, reconfig, true, votersMin, leaderServes);
+            return new Features(extendedTypes, enforceQuota, reconfig, true, votersMin, leaderServes, multiAddress);
         }
 
         /** Returns these features with a leader that leaves the clients to the other members. */
         public Features withoutClientsAtLeader() {
-            return new Features(extendedTypes, enforceQuota, reconfig, readOnlyMode, votersMin, false);
+            return new Features(extendedTypes, enforceQuota, reconfig, readOnlyMode, votersMin, false, multiAddress);
         }
     }
 

@@ -38,9 +38,18 @@ public final class PeerFeatures {
     /** The member exchanges {@link PeerMessage.Sample} and {@link PeerMessage.StateChange} while it serves. */
     public static final int TRENDS = 64;
 
+    /** The learner can continue its connection on another socket. Only the transport uses this feature. */
+    public static final int RESUMABLE = 256;
+
     /** All features of this version. */
-    public static final int ALL =
-            CUMULATIVE | SNAPSHOT_ON_DEMAND | ENSEMBLE_ID | MEMBER_LISTS | NAMED_LEADER | HISTORY_REPORTS | TRENDS;
+    public static final int ALL = CUMULATIVE
+            | SNAPSHOT_ON_DEMAND
+            | ENSEMBLE_ID
+            | MEMBER_LISTS
+            | NAMED_LEADER
+            | HISTORY_REPORTS
+            | TRENDS
+            | RESUMABLE;
 
     private PeerFeatures() {}
 

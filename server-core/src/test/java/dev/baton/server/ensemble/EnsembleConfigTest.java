@@ -20,6 +20,13 @@ class EnsembleConfigTest {
             version=10000002f""";
 
     @Test
+    void theOrderOfAddressesDoesNotMatter() {
+        EnsembleMember member = EnsembleMember.parse(1, "b:3:4:observer | [fe80::1]:5:6|a:1:2;2181");
+        assertThat(member.text()).isEqualTo("a:1:2|b:3:4|[fe80::1]:5:6:observer;0.0.0.0:2181");
+        assertThat(EnsembleMember.parse(1, member.text())).isEqualTo(member);
+    }
+
+    @Test
     void theTextIsReadAndWrittenAlike() {
         EnsembleConfig config = EnsembleConfig.parse(THREE);
         assertThat(config.text()).isEqualTo(THREE);
@@ -89,7 +96,9 @@ class EnsembleConfigTest {
                 "server.1=a:1:2:observer",
                 "server.1=a:1:2\nserver.2=a:1:3",
                 "server.1=a:1:2\nserver.1=b:1:2",
-                "server.1=a:1:2|b:1:2",
+                "server.1=a:1:2|a:1:3",
+                "server.1=a:1:2|b:1:2\nserver.2=b:1:3",
+                "server.1=a:1:2|b:1:2|c:1:2|d:1:2|e:1:2|f:1:2|g:1:2|h:1:2|i:1:2",
                 "server.1=a:1:2\ngroup.1=2",
                 "server.1=a:1:2\nweight.1=2",
                 "server.1=a:1:2\ngroup.1=1\nweight.1=0",

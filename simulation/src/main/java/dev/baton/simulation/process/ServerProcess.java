@@ -88,13 +88,14 @@ final class ServerProcess {
                 config.timing().tickNanos() / SimContext.MILLI * config.timing().initLimitTicks();
         return new PeerSettings(
                 config.self(),
-                PeerSettings.addresses(config.ensembleConfig()),
+                config.ensembleConfig().members(),
                 CONNECT_MILLIS,
                 (int) syncMillis,
                 HANDSHAKE_MILLIS,
                 (int) (config.timing().tickNanos() / SimContext.MILLI / 2),
                 2 * FRAME_BYTES_MAX,
                 unlistedAllowed,
+                false,
                 false,
                 PeerSecurity.NONE);
     }
@@ -103,14 +104,16 @@ final class ServerProcess {
     void start() {
         CompletableFuture<Void> ports = peers == null
                 ? CompletableFuture.completedFuture(null)
-                : peers.bind(new Endpoint("", Network.ELECTION_PORT), new Endpoint("", Network.QUORUM_PORT));
+                : peers.bind(
+                        List.of(new Endpoint("", Network.ELECTION_PORT)),
+                        List.of(new Endpoint("", Network.QUORUM_PORT)));
         ports.thenRun(() -> {
                     driver.start();
                     driver.sampleRegularly(() -> PeerMessage.Sample.NONE);
                     if (peers != null) {
                         peers.start();
                         if (observerMasterPort != 0) {
-                            peers.listenForObservers(new Endpoint("", observerMasterPort));
+                            peers.listenForObservers(List.of(new Endpoint("", observerMasterPort)));
                         }
                     }
                 })

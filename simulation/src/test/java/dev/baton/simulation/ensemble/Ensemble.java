@@ -79,7 +79,9 @@ final class Ensemble implements SimCluster {
 
     /** Returns the entry of a member in the configuration. */
     static EnsembleMember entry(long id, boolean voter) {
-        return new EnsembleMember(id, "host" + id, Network.QUORUM_PORT, Network.ELECTION_PORT, voter, "", 2181);
+        EnsembleMember.Address address =
+                new EnsembleMember.Address("host" + id, Network.QUORUM_PORT, Network.ELECTION_PORT);
+        return new EnsembleMember(id, List.of(address), voter, "", 2181);
     }
 
     /** Adds the member with the next number. Its configuration lists these members. */

@@ -2,6 +2,7 @@ package dev.baton.server.net.admin;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.ensemble.EnsembleMember.Address;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.statemachine.ServerView.EnsembleStats;
 import dev.baton.server.statemachine.ServerView.MemberStatus;
@@ -10,6 +11,7 @@ import dev.baton.server.zab.log.Zxid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.ToIntFunction;
 
 /**
  * Describes the ensemble as this member sees it: {@code leader}, {@code observers}, {@code voting_view},
@@ -76,8 +78,8 @@ final class EnsembleCommands {
                 voters.with(
                         Long.toString(member.serverId()),
                         new JsonObject()
-                                .with("server_addresses", List.of(address(member.host(), member.quorumPort())))
-                                .with("election_addresses", List.of(address(member.host(), member.electionPort())))
+                                .with("server_addresses", texts(member, Address::quorumPort))
+                                .with("election_addresses", texts(member, Address::electionPort))
                                 .with("client_address", clientAddress(ensemble, member))
                                 .with("learner_type", "participant"));
             }
@@ -99,8 +101,8 @@ final class EnsembleCommands {
         return new JsonObject()
                 .with("myid", ensemble.self())
                 .with("is_leader", ensemble.stats().mode() == Mode.LEADER)
-                .with("quorum_address", self == null ? null : addresses(self.host(), self.quorumPort()))
-                .with("election_address", self == null ? null : addresses(self.host(), self.electionPort()))
+                .with("quorum_address", self == null ? null : addresses(self, Address::quorumPort))
+                .with("election_address", self == null ? null : addresses(self, Address::electionPort))
                 .with("client_address", ensemble.clientAddress())
                 .with("voting", self != null && self.voter())
                 .with("last_zxid", TextFormat.hex(ensemble.lastZxid()))
@@ -109,20 +111,30 @@ final class EnsembleCommands {
                 .with("zabstate", ensemble.stats().phase().name().toLowerCase(Locale.ROOT));
     }
 
-    /** Describes an address as Apache ZooKeeper does, where a member can have several. Here each member has one. */
-    private static JsonObject addresses(String host, int port) {
-        String only = address(host, port);
+    private static List<String> texts(EnsembleMember member, ToIntFunction<Address> port) {
+        return member.addresses().stream()
+                .map(one -> address(one.host(), port.applyAsInt(one)))
+                .toList();
+    }
+
+    /** Describes the addresses of this member as Apache ZooKeeper does. This server takes all of them as reachable. */
+    private static JsonObject addresses(EnsembleMember self, ToIntFunction<Address> port) {
+        List<String> all = texts(self, port);
+        List<Integer> ports =
+                self.addresses().stream().map(port::applyAsInt).distinct().toList();
         return new JsonObject()
                 .with("empty", false)
-                .with("all_addresses", List.of(only))
-                .with("wildcard_addresses", List.of(address("0.0.0.0", port)))
-                .with("all_ports", List.of(port))
-                .with("all_host_strings", List.of(host))
-                .with("reachable_address", only)
-                .with("all_reachable_addresses", List.of(only))
-                .with("all_reachable_addresses_or_all", List.of(only))
-                .with("reachable_or_one", only)
-                .with("one", only);
+                .with("all_addresses", all)
+                .with(
+                        "wildcard_addresses",
+                        ports.stream().map(one -> address("0.0.0.0", one)).toList())
+                .with("all_ports", ports)
+                .with("all_host_strings", self.hosts())
+                .with("reachable_address", all.get(0))
+                .with("all_reachable_addresses", all)
+                .with("all_reachable_addresses_or_all", all)
+                .with("reachable_or_one", all.get(0))
+                .with("one", all.get(0));
     }
 
     /** Lists all other members, with their problems and, on the leader, their distance from it. */

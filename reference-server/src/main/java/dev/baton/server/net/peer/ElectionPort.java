@@ -1,5 +1,7 @@
 package dev.baton.server.net.peer;
 
+import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.ensemble.EnsembleMember.Address;
 import dev.baton.server.net.FrameBuffer;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerMessage;
@@ -13,6 +15,7 @@ import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,21 +97,34 @@ final class ElectionPort extends PeerPort {
      * @param before the settings before the change
      * @param proposed addresses of members in a proposed configuration
      */
-    void configure(PeerSettings before, SortedMap<Long, PeerSettings.Address> proposed) {
+    void configure(PeerSettings before, SortedMap<Long, EnsembleMember> proposed) {
         PeerSettings settings = network.settings();
         for (long serverId : listedPeers()) {
             Peer peer = peers.computeIfAbsent(serverId, Peer::new);
-            boolean moved =
-                    before.isPeer(serverId) && !before.addressOf(serverId).equals(settings.addressOf(serverId));
+            boolean moved = before.isPeer(serverId) && hasMoved(before.member(serverId), settings.member(serverId));
             if (moved && peer.connection != null) {
                 peer.connection.close();
             }
-            peer.otherAddress = proposed.get(serverId);
+            EnsembleMember entry = proposed.get(serverId);
+            peer.otherAddresses = entry == null ? List.of() : entry.addresses();
             peer.connectNow();
         }
         for (Peer peer : List.copyOf(peers.values())) {
             if (!settings.isPeer(peer.serverId) && peer.connection == null) {
                 peer.forget();
+            }
+        }
+    }
+
+    private static boolean hasMoved(EnsembleMember before, EnsembleMember after) {
+        return !before.addresses().equals(after.addresses()) || before.voter() != after.voter();
+    }
+
+    /** Closes the connections that use an address of this member. Their peers then get new ones in any network. */
+    void closeConnectionsAt(InetAddress own) {
+        for (Peer peer : List.copyOf(peers.values())) {
+            if (peer.connection != null && own.equals(peer.connection.ownAddress())) {
+                peer.connection.close();
             }
         }
     }
@@ -147,16 +164,17 @@ final class ElectionPort extends PeerPort {
 
     private byte[] hello() {
         PeerSettings settings = network.settings();
-        PeerSettings.Address own = settings.addressOf(settings.self());
-        String host = own.host().indexOf(':') < 0 ? own.host() : "[" + own.host() + "]";
+        List<String> own = settings.member(settings.self()).addresses().stream()
+                .map(Address::electionText)
+                .toList();
+        ElectionHello.Form form = own.size() == 1 ? ElectionHello.Form.ONE_ADDRESS : ElectionHello.Form.ADDRESS_LIST;
         WireWriter out = new WireWriter();
-        new ElectionHello(ElectionHello.Form.ONE_ADDRESS, settings.self(), List.of(host + ":" + own.electionPort()))
-                .writeTo(out);
+        new ElectionHello(form, settings.self(), own).writeTo(out);
         return out.toByteArray();
     }
 
     @Override
-    void onConnected(PeerConnection connection) {
+    void onConnected(PeerConnection connection, Address address) {
         Peer peer = peers.get(connection.peer());
         if (peer == null) {
             connection.close();
@@ -259,7 +277,7 @@ final class ElectionPort extends PeerPort {
         connection.close();
         // The peer asks for a connection because it has none. So an existing connection to it is dead.
         peer.drop(connection.channel().remoteAddress());
-        peer.hear(addressIn(hello));
+        peer.hear(addressesIn(hello));
         peer.connectNow();
         return false;
     }
@@ -272,15 +290,19 @@ final class ElectionPort extends PeerPort {
         if (!settings.admitsUnlisted(hello.sid()) || (!peers.containsKey(hello.sid()) && strangers >= STRANGERS_MAX)) {
             return false;
         }
-        peers.computeIfAbsent(hello.sid(), Peer::new).otherAddress = addressIn(hello);
+        peers.computeIfAbsent(hello.sid(), Peer::new).otherAddresses = addressesIn(hello);
         return true;
     }
 
-    private static PeerSettings.@Nullable Address addressIn(ElectionHello hello) {
-        if (hello.addresses().isEmpty()) {
-            return null;
-        }
-        String text = hello.addresses().get(0);
+    /** Returns the usable addresses in a hello message. They have no quorum port. */
+    private static List<Address> addressesIn(ElectionHello hello) {
+        return hello.addresses().stream()
+                .limit(EnsembleMember.ADDRESSES_MAX)
+                .flatMap(text -> Stream.ofNullable(parse(text)))
+                .toList();
+    }
+
+    private static @Nullable Address parse(String text) {
         int colon = text.lastIndexOf(':');
         if (colon < 1 || !text.substring(colon + 1).matches("\\d{1,5}")) {
             return null;
@@ -291,7 +313,7 @@ final class ElectionPort extends PeerPort {
         if (port > PORT_MAX) {
             return null;
         }
-        return new PeerSettings.Address(bracketed ? host.substring(1, host.length() - 1) : host, 0, port, true);
+        return new Address(bracketed ? host.substring(1, host.length() - 1) : host, 0, port);
     }
 
     // All connections
@@ -359,10 +381,10 @@ final class ElectionPort extends PeerPort {
         PeerConnection connection;
 
         /**
-         * A second address of the peer, from its own hello message or from a proposed configuration. After a member has
+         * Other addresses of the peer, from its own hello message or from a proposed configuration. After a member has
          * missed a change of addresses, it may be reachable only there.
          */
-        PeerSettings.@Nullable Address otherAddress;
+        List<Address> otherAddresses = List.of();
 
         private boolean otherIsNext;
 
@@ -412,36 +434,39 @@ final class ElectionPort extends PeerPort {
         }
 
         void connect() {
-            PeerSettings.Address address = connection != null || isDialing(serverId) ? null : nextAddress();
-            if (address != null) {
-                dial(serverId, address, network.settings().connectMillis(), hello());
+            List<Address> addresses = connection != null || isDialing(serverId) ? List.of() : nextAddresses();
+            if (!addresses.isEmpty()) {
+                dial(serverId, addresses, network.settings().connectMillis(), hello());
             }
         }
 
-        /** Returns the address for the next attempt. If there are two, the attempts alternate between them. */
-        private PeerSettings.@Nullable Address nextAddress() {
+        /** Returns the addresses for the next attempt. The attempts alternate between the listed and the other ones. */
+        private List<Address> nextAddresses() {
             PeerSettings settings = network.settings();
-            PeerSettings.Address listed = settings.isPeer(serverId) ? settings.addressOf(serverId) : null;
-            if (listed == null || otherAddress == null) {
-                return listed == null ? otherAddress : listed;
+            if (!settings.isPeer(serverId)) {
+                return otherAddresses;
             }
-            boolean takesOther = otherIsNext;
-            otherIsNext = !takesOther;
-            return takesOther ? otherAddress : listed;
+            boolean takesOther = otherIsNext && !otherAddresses.isEmpty();
+            if (!otherAddresses.isEmpty()) {
+                otherIsNext = !takesOther;
+            }
+            return takesOther ? otherAddresses : settings.member(serverId).addresses();
         }
 
-        /** Stores the address that the peer sends if it differs from the listed one. The list can be too old or new. */
-        void hear(PeerSettings.@Nullable Address said) {
+        /** Stores the addresses that the peer sends if one is not listed. The list can be too old or too new. */
+        void hear(List<Address> said) {
             PeerSettings settings = network.settings();
-            if (said == null
+            if (said.isEmpty()
                     || !settings.unlistedAllowed()
                     || !settings.isPeer(serverId)
-                    || said.host().equals("0.0.0.0")) {
+                    || said.stream().anyMatch(address -> address.host().equals("0.0.0.0"))) {
                 return;
             }
-            PeerSettings.Address listed = settings.addressOf(serverId);
-            otherIsNext = !said.host().equals(listed.host()) || said.electionPort() != listed.electionPort();
-            otherAddress = otherIsNext ? said : null;
+            List<String> listed = settings.member(serverId).addresses().stream()
+                    .map(Address::electionText)
+                    .toList();
+            otherIsNext = !said.stream().map(Address::electionText).allMatch(listed::contains);
+            otherAddresses = otherIsNext ? said : List.of();
         }
 
         /** Reports a reason once, not for each attempt. */

@@ -2,16 +2,20 @@ package dev.baton.server.net.peer;
 
 import dev.baton.server.net.FrameBuffer;
 import dev.baton.server.net.ServerEventLoop;
+import dev.baton.server.zab.wire.StreamPacket;
 import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
@@ -23,7 +27,11 @@ import org.slf4j.LoggerFactory;
  * One connection to another member, on either port. It buffers the bytes of both directions and checks who the peer is.
  * Its {@link PeerPort} knows what the bytes mean. An accepted connection is anonymous until its first message contains
  * the number of a member.
+ *
+ * <p>A connection with a {@link ResumableStream} can move to another socket. It stays the handler of its earlier socket
+ * until that is closed, and ignores its events.
  */
+@ChannelHandler.Sharable
 final class PeerConnection extends ChannelInboundHandlerAdapter {
     /** The peer of an anonymous connection. */
     static final long ANONYMOUS = -1;
@@ -34,6 +42,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
      */
     static final int BURST_BYTES = 1 << 17;
 
+    /** More than the sockets of both members can hold. A peer that reads more without acknowledging it is defective. */
+    private static final long UNACKNOWLEDGED_BYTES_MAX = 128L << 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
 
     /** The name of the socket that has accepted this connection, or else of the port. */
@@ -41,16 +52,27 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     private final PeerPort port;
     private final PeerNetwork network;
-    private final SocketChannel channel;
     private final PeerLoginCheck login;
     private final FrameBuffer frames = new FrameBuffer();
     private final WireReader reader = new WireReader(new byte[0]);
     private final WireWriter out = new WireWriter();
+    private SocketChannel channel;
     private long peer;
     private @Nullable Future<?> handshakeTimer;
     private long writtenBytes;
     private boolean progressWatched;
     private boolean closed;
+
+    /** Not null as soon as this member sends frames. */
+    private @Nullable ResumableStream stream;
+
+    private boolean receivesFrames;
+
+    /** The connection that gets the rest of the received bytes as frames, after a {@link StreamPacket}. */
+    private @Nullable PeerConnection restReceiver;
+
+    /** The earlier socket, until the first bytes on the current one show that the peer has moved too. */
+    private @Nullable SocketChannel leftChannel;
 
     /** @param peer the member that this member has called, or {@link #ANONYMOUS} for an accepted connection */
     PeerConnection(PeerPort port, SocketChannel channel, long peer, String socketName) {
@@ -64,6 +86,16 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     SocketChannel channel() {
         return channel;
+    }
+
+    /** Returns the address of this member that the socket uses, or null if the socket has ended. */
+    @Nullable
+    InetAddress ownAddress() {
+        return addressOf(channel.localAddress());
+    }
+
+    private static @Nullable InetAddress addressOf(@Nullable InetSocketAddress end) {
+        return end == null ? null : end.getAddress();
     }
 
     long peer() {
@@ -139,21 +171,46 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf read = (ByteBuf) message;
         try {
-            process(read);
+            if (ctx.channel() == channel) {
+                process(read);
+            }
         } finally {
             read.release();
         }
     }
 
-    /** Passes the received bytes to the port, together with those that have waited. */
+    /** Takes the received bytes out of their frames, if they have some, and passes them on. */
     private void process(ByteBuf read) {
+        ResumableStream framed = receivesFrames ? stream : null;
+        if (framed == null) {
+            deliver(read);
+            return;
+        }
+        try {
+            while (read.isReadable() && !closed) {
+                finishMove();
+                ByteBuf bytes = framed.receive(read);
+                if (bytes.isReadable()) {
+                    deliver(bytes);
+                }
+            }
+        } catch (MalformedRecordException e) {
+            refuse(PeerRefusalReason.BAD_PACKET, String.valueOf(e.getMessage()));
+        }
+        if (framed.mustAcknowledge() && !closed) {
+            write(framed.acknowledge());
+        }
+    }
+
+    /** Passes the received bytes to the port, together with those that have waited. */
+    private void deliver(ByteBuf read) {
         if (closed) {
             return;
         }
         frames.accept(read, network.sharedArray);
         try {
             boolean more = true;
-            while (more && !closed && channel.isOpen()) {
+            while (more && !closed && restReceiver == null && channel.isOpen()) {
                 more = port.read(this, frames);
             }
         } catch (MalformedRecordException e) {
@@ -161,7 +218,15 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                     isAnonymous() ? PeerRefusalReason.BAD_HELLO : PeerRefusalReason.BAD_PACKET,
                     String.valueOf(e.getMessage()));
         }
-        frames.keepRest();
+        PeerConnection receiver = restReceiver;
+        if (receiver == null) {
+            frames.keepRest();
+            return;
+        }
+        restReceiver = null;
+        ByteBuf rest = Unpooled.copiedBuffer(frames.array(), frames.position(), frames.readable());
+        frames.clear();
+        receiver.process(rest);
     }
 
     /** Takes the next received bytes. The result is valid until the next call. */
@@ -179,18 +244,20 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     void flush() {
-        if (!out.isEmpty()) {
-            ByteBuf bytes = channel.alloc().directBuffer(out.size());
-            bytes.writeBytes(out.array(), 0, out.size());
-            out.clear(2 * BURST_BYTES);
-            write(bytes);
+        if (out.isEmpty()) {
+            return;
         }
+        ByteBuf bytes = stream == null
+                ? channel.alloc().directBuffer(out.size()).writeBytes(out.array(), 0, out.size())
+                : stream.send(out.toByteArray());
+        out.clear(2 * BURST_BYTES);
+        write(bytes);
     }
 
     /** Sends the waiting messages and then these bytes. The caller must not change the array afterwards. */
     void sendRaw(byte[] bytes) {
         flush();
-        write(Unpooled.wrappedBuffer(bytes));
+        write(stream == null ? Unpooled.wrappedBuffer(bytes) : stream.send(bytes));
     }
 
     private void write(ByteBuf bytes) {
@@ -205,7 +272,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        port.onWritabilityChanged(this);
+        if (ctx.channel() == channel) {
+            port.onWritabilityChanged(this);
+        }
     }
 
     /**
@@ -233,11 +302,126 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     /** Returns a number that grows whenever the socket takes bytes. */
     private long sentBytes() {
+        return writtenBytes - waitingBytes();
+    }
+
+    private long waitingBytes() {
         ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
-        return writtenBytes - (waiting == null ? 0 : waiting.totalPendingWriteBytes());
+        return waiting == null ? 0 : waiting.totalPendingWriteBytes();
+    }
+
+    // Moving to another socket
+
+    /**
+     * Sends a {@link StreamPacket}, and frames from then on.
+     *
+     * @param onSilence runs whenever the socket has been silent for some heartbeats
+     */
+    void sendFrames(long streamId, Runnable onSilence) {
+        new StreamPacket(streamId, network.settings().self()).writeTo(out);
+        flush();
+        ResumableStream started = new ResumableStream(streamId);
+        stream = started;
+        heartbeat(started, onSilence);
+    }
+
+    private void heartbeat(ResumableStream framed, Runnable onSilence) {
+        network.schedule(network.settings().heartbeatMillis(), () -> {
+            if (!isOpen()) {
+                return;
+            }
+            if (framed.unacknowledgedBytes() - waitingBytes() > UNACKNOWLEDGED_BYTES_MAX) {
+                refuse(PeerRefusalReason.STALLED, "acknowledges nothing");
+                return;
+            }
+            if (isWritable()) {
+                write(framed.acknowledge());
+            }
+            // While this member waits for its disk, it reads nothing.
+            if (channel.config().isAutoRead() && leftChannel == null && framed.countSilence()) {
+                onSilence.run();
+            }
+            heartbeat(framed, onSilence);
+        });
+    }
+
+    boolean sendsFrames() {
+        return stream != null;
+    }
+
+    /**
+     * Reads all bytes after the packet of the peer as frames.
+     *
+     * @throws MalformedRecordException if the packet does not name the stream of this connection, or if it repeats
+     */
+    void receiveFrames(StreamPacket packet) {
+        if (stream == null || stream.id != packet.streamId() || receivesFrames) {
+            throw new MalformedRecordException("unexpected " + packet);
+        }
+        receivesFrames = true;
+        restReceiver = this;
+    }
+
+    /**
+     * Continues on the socket that this member has opened for a further connection. The old socket stays open until the
+     * peer answers, because the peer would take its end as the end of this connection.
+     */
+    void moveToCalled(PeerConnection further) {
+        if (stream == null || !isOpen()) {
+            further.close();
+            return;
+        }
+        new StreamPacket(stream.id, network.settings().self()).writeTo(further.out);
+        further.flush();
+        moveTo(further, stream);
+    }
+
+    /** Continues on the socket of an accepted connection, if its first packet names this stream. Returns whether so. */
+    boolean moveToAccepted(PeerConnection further, StreamPacket packet) {
+        if (stream == null || stream.id != packet.streamId() || !receivesFrames || !isOpen()) {
+            return false;
+        }
+        further.restReceiver = this;
+        moveTo(further, stream);
+        return true;
+    }
+
+    private void moveTo(PeerConnection further, ResumableStream framed) {
+        port.removeSilently(further);
+        closeLeftChannel();
+        leftChannel = channel;
+        channel = further.channel;
+        channel.pipeline().replace(further, null, this);
+        framed.resume().forEach(this::write);
+        channel.config().setAutoRead(true);
+        port.onWritabilityChanged(this);
+    }
+
+    private void finishMove() {
+        SocketChannel left = leftChannel;
+        if (left == null) {
+            return;
+        }
+        InetAddress before = addressOf(left.localAddress());
+        LOG.warn("connection moved peer={} from={} to={}", peer, left.remoteAddress(), channel.remoteAddress());
+        closeLeftChannel();
+        if (before != null && !before.equals(ownAddress())) {
+            network.networkFailed(before);
+        }
+    }
+
+    private void closeLeftChannel() {
+        if (leftChannel != null) {
+            leftChannel.close();
+            leftChannel = null;
+        }
     }
 
     // The end
+
+    private boolean isOpen() {
+        return !closed && channel.isActive();
+    }
 
     /** Counts and logs why the connection ends, and closes it. */
     void refuse(PeerRefusalReason reason, String detail) {
@@ -254,12 +438,19 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        stopHandshakeTimer();
-        port.remove(this);
+        if (ctx.channel() == channel) {
+            stopHandshakeTimer();
+            closeLeftChannel();
+            port.remove(this);
+        }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (ctx.channel() != channel) {
+            ctx.close();
+            return;
+        }
         SSLException tlsFailure = PeerTls.failureIn(cause);
         if (tlsFailure != null) {
             port.onTlsFailure(this, PeerTls.textOf(tlsFailure));

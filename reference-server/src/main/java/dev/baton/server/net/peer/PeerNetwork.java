@@ -2,6 +2,8 @@ package dev.baton.server.net.peer;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.server.driver.PeerConnections;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.FrameBuffer.SharedArray;
 import dev.baton.server.net.NameLookup;
@@ -17,8 +19,10 @@ import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.election.Notification;
 import java.net.InetAddress;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -153,16 +157,17 @@ public final class PeerNetwork implements PeerConnections {
     }
 
     /**
-     * Binds both ports, or neither of them.
+     * Binds both ports, or neither of them. One endpoint of each port is enough, because a network can be down.
      *
      * @return completes when both ports listen; fails with an {@link java.io.IOException} if the member cannot bind one
      *     of them
      */
     @CheckReturnValue
-    public CompletableFuture<Void> bind(Endpoint forElections, Endpoint forLearners) {
-        return CompletableFuture.allOf(election.socket.bind(forElections), quorum.socket.bind(forLearners))
-                .exceptionallyCompose(cause -> CompletableFuture.allOf(election.socket.unbind(), quorum.socket.unbind())
-                        .thenCompose(done -> CompletableFuture.failedFuture(cause)));
+    public CompletableFuture<Void> bind(List<Endpoint> forElections, List<Endpoint> forLearners) {
+        return CompletableFuture.allOf(election.sockets.bind(forElections), quorum.sockets.bind(forLearners))
+                .exceptionallyCompose(
+                        cause -> CompletableFuture.allOf(election.sockets.unbind(), quorum.sockets.unbind())
+                                .thenCompose(done -> CompletableFuture.failedFuture(cause)));
     }
 
     /**
@@ -176,8 +181,8 @@ public final class PeerNetwork implements PeerConnections {
 
     /** Begins to accept connections of other members. */
     void accept() {
-        election.socket.accept();
-        quorum.socket.accept();
+        election.sockets.accept();
+        quorum.sockets.accept();
     }
 
     @Override
@@ -201,8 +206,10 @@ public final class PeerNetwork implements PeerConnections {
     public void configure(EnsembleConfigChange change) {
         listsAreFiles = change.byFiles();
         // If the two configurations have different addresses for a member, the active one counts.
-        SortedMap<Long, PeerSettings.Address> both = PeerSettings.addresses(change.pending());
-        both.putAll(PeerSettings.addresses(change.active()));
+        EnsembleConfig pending = change.pending();
+        SortedMap<Long, EnsembleMember> proposed = pending == null ? new TreeMap<>() : pending.members();
+        SortedMap<Long, EnsembleMember> both = new TreeMap<>(proposed);
+        both.putAll(change.active().members());
         if (listsAreFiles) {
             // The own file has the addresses of its members. While the files differ, further members can vote too.
             settings = startSettings.withFurtherMembers(both);
@@ -211,23 +218,23 @@ public final class PeerNetwork implements PeerConnections {
         }
         PeerSettings before = settings;
         settings = startSettings.withMembers(both);
-        election.configure(before, PeerSettings.addresses(change.pending()));
+        election.configure(before, proposed);
         configThread.execute(() -> configWriter.accept(change));
     }
 
     /** Moves this member to other addresses. Existing connections stay until one side closes them. */
-    public void move(Endpoint forElections, Endpoint forLearners) {
-        election.socket.move(forElections, names);
-        quorum.socket.move(forLearners, names);
+    public void move(List<Endpoint> forElections, List<Endpoint> forLearners) {
+        election.sockets.listenAt(forElections);
+        quorum.sockets.listenAt(forLearners);
     }
 
     /**
-     * Listens for observers at this address from now on. If it is in use, this member warns and tries again. Observers
+     * Listens for observers at these addresses from now on. If one is in use, this member warns and tries again. Observers
      * use other members meanwhile.
      */
-    public void listenForObservers(Endpoint where) {
-        quorum.observerSocket.accept();
-        quorum.observerSocket.listenAt(where, names);
+    public void listenForObservers(List<Endpoint> where) {
+        quorum.observerSockets.accept();
+        quorum.observerSockets.listenAt(where);
     }
 
     /** Returns the lookup of host names. */
@@ -287,6 +294,11 @@ public final class PeerNetwork implements PeerConnections {
         if (listsAreFiles && startSettings.isPeer(peer)) {
             quorum.hear(peer, vote.config());
         }
+    }
+
+    /** Lets the election port replace its connections in a network that a quorum connection had to leave. */
+    void networkFailed(InetAddress ownAddress) {
+        election.closeConnectionsAt(ownAddress);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.baton.server.net.peer;
 
+import dev.baton.server.ensemble.EnsembleMember.Address;
 import dev.baton.server.net.DescriptorBudget;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.FrameBuffer;
@@ -18,9 +19,13 @@ import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
 import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -36,7 +41,7 @@ abstract class PeerPort {
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
     final PeerNetwork network;
-    final ListeningSocket socket;
+    final PortSockets sockets;
 
     /** The purpose of the port, for the log. */
     final String name;
@@ -50,11 +55,15 @@ abstract class PeerPort {
         this.network = network;
         this.type = type;
         this.name = type.name().toLowerCase(Locale.ROOT);
-        this.socket = newSocket(name);
+        this.sockets = newSockets(name);
     }
 
-    /** Creates a socket whose connections belong to this port. */
-    final ListeningSocket newSocket(String purpose) {
+    /** Creates sockets whose connections belong to this port. */
+    final PortSockets newSockets(String purpose) {
+        return new PortSockets(network, () -> newSocket(purpose));
+    }
+
+    private ListeningSocket newSocket(String purpose) {
         return new ListeningSocket(
                 network.eventLoop,
                 purpose,
@@ -80,7 +89,7 @@ abstract class PeerPort {
     abstract void onAccepted(PeerConnection connection);
 
     /** Receives the connection of a successful {@link #dial}. It may read nothing until its auto-read is on. */
-    abstract void onConnected(PeerConnection connection);
+    abstract void onConnected(PeerConnection connection, Address address);
 
     /** Receives the reason of a failed {@link #dial}, in a few words. */
     abstract void onConnectFailed(long peer, String reason);
@@ -143,6 +152,11 @@ abstract class PeerPort {
         return connection;
     }
 
+    /** Forgets a connection without a report, because another one has taken its socket. */
+    final void removeSilently(PeerConnection connection) {
+        open.remove(connection);
+    }
+
     /** Forgets a connection that has ended. */
     final void remove(PeerConnection connection) {
         open.remove(connection);
@@ -153,7 +167,7 @@ abstract class PeerPort {
 
     /** Stops accepting connections, and closes all of them. */
     void close() {
-        socket.close();
+        sockets.close();
         cancelDials();
         List.copyOf(open).forEach(PeerConnection::close);
     }
@@ -162,21 +176,20 @@ abstract class PeerPort {
      * Opens a connection to a member that this port does not dial yet. Either {@link #onConnected} or
      * {@link #onConnectFailed} follows, perhaps before this method returns.
      *
-     * @param address of the member; null lets the attempt fail in a later task, because the member is not listed
+     * @param addresses of the member, the best one first; none lets the attempt fail in a later task
      * @param timeoutMillis time limit for each of the steps TCP, TLS and login
      * @param hello bytes that go before the login, or null
      */
-    final void dial(long peer, PeerSettings.@Nullable Address address, int timeoutMillis, byte @Nullable [] hello) {
+    final void dial(long peer, List<Address> addresses, int timeoutMillis, byte @Nullable [] hello) {
         if (network.isClosed()) {
             return;
         }
-        Attempt attempt = new Attempt(peer, address == null ? "" : address.host(), timeoutMillis, hello);
+        Attempt attempt = new Attempt(peer, addresses, timeoutMillis, hello);
         attempts.put(peer, attempt);
-        if (address == null) {
+        if (addresses.isEmpty()) {
             network.eventLoop.executor().execute(() -> attempt.fail("not a listed member"));
         } else {
-            int port = type == PeerConnectionType.ELECTION ? address.electionPort() : address.quorumPort();
-            network.names().find(new Endpoint(address.host(), port), attempt::connect);
+            attempt.callNext();
         }
     }
 
@@ -200,87 +213,72 @@ abstract class PeerPort {
         List.copyOf(attempts.keySet()).forEach(this::cancelDial);
     }
 
-    /** An attempt to open a connection. Its steps are: look up the name, TCP, TLS, hello, login. */
-    private final class Attempt extends ChannelInboundHandlerAdapter {
+    /**
+     * An attempt to open a connection. It calls the addresses of a member one after the other, and does not wait long
+     * for one that is silent (RFC 8305). Only one call at a time goes beyond TCP, because a hello replaces a connection.
+     */
+    private final class Attempt {
         private final long peer;
-        private final String host;
+        private final Queue<Address> waiting;
         private final int timeoutMillis;
         private final byte @Nullable [] hello;
+
+        /** The host in the Kerberos principal of the member. Apache ZooKeeper also takes the last one. */
+        private final String principalHost;
+
+        /** The calls that wait for TCP, and the one that has a socket. */
+        private final List<Call> calls = new ArrayList<>();
+
+        private @Nullable Call connected;
         private @Nullable SocketChannel loggingIn;
 
-        Attempt(long peer, String host, int timeoutMillis, byte @Nullable [] hello) {
+        Attempt(long peer, List<Address> addresses, int timeoutMillis, byte @Nullable [] hello) {
             this.peer = peer;
-            this.host = host;
+            this.waiting = new ArrayDeque<>(addresses);
             this.timeoutMillis = timeoutMillis;
             this.hello = hello;
+            this.principalHost = addresses.stream()
+                    .map(Address::host)
+                    .max(Comparator.naturalOrder())
+                    .orElse("");
         }
 
-        void connect(@Nullable InetSocketAddress address) {
-            if (address == null) {
-                fail("unknown host " + host);
+        private boolean isCancelled() {
+            return attempts.get(peer) != this;
+        }
+
+        void callNext() {
+            if (isCancelled() || connected != null || waiting.isEmpty()) {
                 return;
             }
-            new Bootstrap()
-                    .group(network.eventLoop.group())
-                    .channelFactory(network.eventLoop.socketChannels())
-                    .disableResolver()
-                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMillis)
-                    .option(ChannelOption.TCP_NODELAY, true)
-                    .option(ChannelOption.AUTO_READ, false)
-                    .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-                    .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-                    .handler(this)
-                    .connect(address)
-                    .addListener((ChannelFuture made) -> {
-                        if (made.isSuccess()) {
-                            secure((SocketChannel) made.channel());
-                        } else {
-                            fail(textOf(made.cause()));
-                        }
-                    });
-        }
-
-        private void secure(SocketChannel channel) {
-            if (network.tls == null) {
-                logIn(channel, "");
-            } else {
-                network.tls.connect(channel, host, timeoutMillis, failure -> logIn(channel, failure));
+            Address address = waiting.remove();
+            Call call = new Call(address);
+            calls.add(call);
+            if (!waiting.isEmpty()) {
+                network.schedule(network.settings().heartbeatMillis(), this::callNext);
             }
+            int port = type == PeerConnectionType.ELECTION ? address.electionPort() : address.quorumPort();
+            network.names().find(new Endpoint(address.host(), port), call::connect);
         }
 
-        private void logIn(SocketChannel channel, String tlsFailure) {
-            if (endsAfter(channel, tlsFailure)) {
+        /** Continues with the other addresses after a failed call, but waits only briefly for silent ones. */
+        private void onFailure(Call call, String reason) {
+            calls.remove(call);
+            if (connected == call) {
+                connected = null;
+            }
+            if (calls.isEmpty() && waiting.isEmpty()) {
+                fail(reason);
                 return;
             }
-            if (hello != null) {
-                channel.writeAndFlush(Unpooled.wrappedBuffer(hello), channel.voidPromise());
-            }
-            PeerSecurity.Sasl sasl = network.settings().security().sasl();
-            if (sasl == null || sasl.login() == null) {
-                finish(channel, "");
-                return;
-            }
-            loggingIn = channel;
-            PeerLogin login = new PeerLogin(
-                    channel, sasl.login(), host, network.logins, timeoutMillis, failure -> finish(channel, failure));
-            channel.pipeline().addLast(login);
-        }
-
-        private void finish(SocketChannel channel, String loginFailure) {
-            if (!endsAfter(channel, loginFailure)) {
-                attempts.remove(peer);
-                onConnected(add(channel, peer, name));
-            }
-        }
-
-        /** Ends the attempt if it is cancelled or its last step has failed. Returns whether it has ended. */
-        private boolean endsAfter(SocketChannel channel, String failure) {
-            boolean ends = attempts.get(peer) != this || !failure.isEmpty();
-            if (ends) {
-                channel.close();
-                fail(failure);
-            }
-            return ends;
+            // The failed address can work again long before a silent one reaches its time limit.
+            PeerSettings settings = network.settings();
+            network.schedule(settings.replyMillis() + (long) waiting.size() * settings.heartbeatMillis(), () -> {
+                if (connected == null) {
+                    fail(reason);
+                }
+            });
+            callNext();
         }
 
         void fail(String reason) {
@@ -289,13 +287,103 @@ abstract class PeerPort {
             }
         }
 
-        /** Closes a channel that fails before it has a further handler. */
-        @Override
-        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            if (ctx.pipeline().last() == this) {
-                ctx.close();
-            } else {
-                ctx.fireExceptionCaught(cause);
+        /** The call of one address. Its steps are: look up the name, TCP, TLS, hello, login. */
+        private final class Call extends ChannelInboundHandlerAdapter {
+            private final Address address;
+
+            Call(Address address) {
+                this.address = address;
+            }
+
+            void connect(@Nullable InetSocketAddress found) {
+                if (found == null) {
+                    onFailure(this, "unknown host " + address.host());
+                    return;
+                }
+                new Bootstrap()
+                        .group(network.eventLoop.group())
+                        .channelFactory(network.eventLoop.socketChannels())
+                        .disableResolver()
+                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMillis)
+                        .option(ChannelOption.TCP_NODELAY, true)
+                        .option(ChannelOption.AUTO_READ, false)
+                        .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+                        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+                        .handler(this)
+                        .connect(found)
+                        .addListener((ChannelFuture made) -> {
+                            if (made.isSuccess()) {
+                                secure((SocketChannel) made.channel());
+                            } else {
+                                onFailure(this, textOf(made.cause()));
+                            }
+                        });
+            }
+
+            private void secure(SocketChannel channel) {
+                if (connected != null) {
+                    // The attempt calls this address again if the faster call fails.
+                    channel.close();
+                    calls.remove(this);
+                    waiting.add(address);
+                    return;
+                }
+                connected = this;
+                if (network.tls == null) {
+                    logIn(channel, "");
+                } else {
+                    network.tls.connect(channel, address.host(), timeoutMillis, failure -> logIn(channel, failure));
+                }
+            }
+
+            private void logIn(SocketChannel channel, String tlsFailure) {
+                if (endsAfter(channel, tlsFailure)) {
+                    return;
+                }
+                if (hello != null) {
+                    channel.writeAndFlush(Unpooled.wrappedBuffer(hello), channel.voidPromise());
+                }
+                PeerSecurity.Sasl sasl = network.settings().security().sasl();
+                if (sasl == null || sasl.login() == null) {
+                    finish(channel, "");
+                    return;
+                }
+                loggingIn = channel;
+                PeerLogin login = new PeerLogin(
+                        channel,
+                        sasl.login(),
+                        principalHost,
+                        network.logins,
+                        timeoutMillis,
+                        failure -> finish(channel, failure));
+                channel.pipeline().addLast(login);
+            }
+
+            private void finish(SocketChannel channel, String loginFailure) {
+                if (!endsAfter(channel, loginFailure)) {
+                    attempts.remove(peer);
+                    onConnected(add(channel, peer, name), address);
+                }
+            }
+
+            /** Ends the call if the attempt is cancelled or the last step has failed. Returns whether it has ended. */
+            private boolean endsAfter(SocketChannel channel, String failure) {
+                boolean ends = isCancelled() || !failure.isEmpty();
+                if (ends) {
+                    channel.close();
+                    onFailure(this, failure);
+                }
+                return ends;
+            }
+
+            /** Closes a channel that fails before it has a further handler. */
+            @Override
+            public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+                if (ctx.pipeline().last() == this) {
+                    ctx.close();
+                } else {
+                    ctx.fireExceptionCaught(cause);
+                }
             }
         }
     }

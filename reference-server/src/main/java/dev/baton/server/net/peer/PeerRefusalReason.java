@@ -14,6 +14,8 @@ public enum PeerRefusalReason {
     TOO_MANY,
     /** A learner connected while this member follows a leader. */
     NOT_LEADING,
+    /** A learner wants to continue a connection that has ended. */
+    UNKNOWN_STREAM,
     /** A received snapshot is incomplete or cannot be used. */
     BAD_SNAPSHOT,
     /** The peer does not read what this member sends. */

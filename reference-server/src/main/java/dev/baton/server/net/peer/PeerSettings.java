@@ -1,30 +1,30 @@
 package dev.baton.server.net.peer;
 
-import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of the connections between members.
  *
  * @param self number of this member
- * @param members addresses of all members by number, including this member
+ * @param members all members by number, including this member
  * @param connectMillis time limit to open an election connection
  * @param leaderConnectMillis time limit to open a quorum connection
  * @param handshakeMillis time limit for the first message of an accepted connection
- * @param replyMillis time limit for the reply to a vote, after which this member opens another election connection
+ * @param replyMillis time limit for the reply to a vote, and for silence on a resumable stream; afterwards this member
+ *     opens another socket
  * @param packetBytesMax length of the longest packet on a quorum connection
  * @param unlistedAllowed whether members that are not in the list can connect; such a member will join or was removed,
  *     and has no vote
  * @param tcpKeepAlive whether the operating system sends packets on idle election connections
+ * @param multiAddress whether this member offers its learners a {@link ResumableStream}
  * @param security encryption and authentication between members
  */
 public record PeerSettings(
         long self,
-        SortedMap<Long, Address> members,
+        SortedMap<Long, EnsembleMember> members,
         int connectMillis,
         int leaderConnectMillis,
         int handshakeMillis,
@@ -32,14 +32,8 @@ public record PeerSettings(
         int packetBytesMax,
         boolean unlistedAllowed,
         boolean tcpKeepAlive,
+        boolean multiAddress,
         PeerSecurity security) {
-    /**
-     * The address of a member.
-     *
-     * @param voter whether the member votes; members without a vote do not connect to each other
-     */
-    public record Address(String host, int quorumPort, int electionPort, boolean voter) {}
-
     public PeerSettings {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
         if (!members.containsKey(self)) {
@@ -50,7 +44,7 @@ public record PeerSettings(
     /** Creates settings that allow only the listed members, without encryption and authentication. */
     public PeerSettings(
             long self,
-            SortedMap<Long, Address> members,
+            SortedMap<Long, EnsembleMember> members,
             int connectMillis,
             int leaderConnectMillis,
             int handshakeMillis,
@@ -65,29 +59,18 @@ public record PeerSettings(
                 packetBytesMax,
                 false,
                 false,
+                false,
                 PeerSecurity.NONE);
     }
 
-    /** Returns the addresses of the members of a configuration in a new map, which is empty for null. */
-    public static SortedMap<Long, Address> addresses(@Nullable EnsembleConfig config) {
-        SortedMap<Long, Address> addresses = new TreeMap<>();
-        if (config != null) {
-            config.members()
-                    .forEach((serverId, member) -> addresses.put(
-                            serverId,
-                            new Address(member.host(), member.quorumPort(), member.electionPort(), member.voter())));
-        }
-        return addresses;
-    }
-
     /** Returns a copy with other members. This member keeps its address if it is not among them. */
-    PeerSettings withMembers(SortedMap<Long, Address> others) {
-        SortedMap<Long, Address> all = new TreeMap<>(others);
-        all.putIfAbsent(self, addressOf(self));
+    PeerSettings withMembers(SortedMap<Long, EnsembleMember> others) {
+        SortedMap<Long, EnsembleMember> all = new TreeMap<>(others);
+        all.putIfAbsent(self, member(self));
         return with(all);
     }
 
-    private PeerSettings with(SortedMap<Long, Address> all) {
+    private PeerSettings with(SortedMap<Long, EnsembleMember> all) {
         return new PeerSettings(
                 self,
                 all,
@@ -98,12 +81,13 @@ public record PeerSettings(
                 packetBytesMax,
                 unlistedAllowed,
                 tcpKeepAlive,
+                multiAddress,
                 security);
     }
 
     /** Returns a copy with additional members. Members that are already listed keep their addresses. */
-    PeerSettings withFurtherMembers(SortedMap<Long, Address> others) {
-        SortedMap<Long, Address> all = new TreeMap<>(others);
+    PeerSettings withFurtherMembers(SortedMap<Long, EnsembleMember> others) {
+        SortedMap<Long, EnsembleMember> all = new TreeMap<>(others);
         all.putAll(members);
         return with(all);
     }
@@ -121,7 +105,9 @@ public record PeerSettings(
 
     /** Returns whether a member has this host in the list of members. */
     boolean hasHost(String host) {
-        return members.values().stream().anyMatch(address -> address.host().equalsIgnoreCase(host));
+        return members.values().stream()
+                .flatMap(member -> member.hosts().stream())
+                .anyMatch(host::equalsIgnoreCase);
     }
 
     /** Returns whether the number belongs to another member. */
@@ -130,20 +116,25 @@ public record PeerSettings(
     }
 
     /**
-     * Returns the address of a member.
+     * Returns the entry of a member.
      *
      * @throws IllegalArgumentException if there is no such member
      */
-    Address addressOf(long sid) {
-        Address address = members.get(sid);
-        if (address == null) {
+    EnsembleMember member(long sid) {
+        EnsembleMember member = members.get(sid);
+        if (member == null) {
             throw new IllegalArgumentException("no member " + sid);
         }
-        return address;
+        return member;
+    }
+
+    /** Returns a quarter of {@link #replyMillis}: the time between two heartbeats, and between calls of two addresses. */
+    int heartbeatMillis() {
+        return Math.max(1, replyMillis / ResumableStream.SILENT_HEARTBEATS_MAX);
     }
 
     /** Returns whether this member and the other one exchange votes. */
     boolean shareElections(long sid) {
-        return addressOf(self).voter() || addressOf(sid).voter();
+        return member(self).voter() || member(sid).voter();
     }
 }

@@ -14,6 +14,7 @@ import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -145,7 +146,7 @@ final class PeerTls {
     }
 
     /**
-     * Returns whether the certificate of an accepted connection may belong to this member. It must contain the host of
+     * Returns whether the certificate of an accepted connection may belong to this member. It must contain a host of
      * the member's server entry. An unlisted member has no entry, so each trusted certificate is enough. Without TLS,
      * and without a certificate, the settings permit the connection.
      */
@@ -155,10 +156,11 @@ final class PeerTls {
         if (tls == null || settings == null || !settings.checksCallers() || !members.isPeer(sid)) {
             return true;
         }
-        String host = members.addressOf(sid).host();
+        List<String> hosts = members.member(sid).hosts();
         try {
             Certificate[] chain = tls.engine().getSession().getPeerCertificates();
-            return chain[0] instanceof X509Certificate own && CertificateNames.include(own, host);
+            return chain[0] instanceof X509Certificate own
+                    && hosts.stream().anyMatch(host -> CertificateNames.include(own, host));
         } catch (SSLPeerUnverifiedException e) {
             return true;
         }

@@ -1,18 +1,24 @@
 package dev.baton.server.net.peer;
 
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.ensemble.EnsembleMember.Address;
 import dev.baton.server.net.FrameBuffer;
-import dev.baton.server.net.ListeningSocket;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.Storage;
 import dev.baton.server.tree.SnapshotParser;
 import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerConnectionType;
+import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.wire.QuorumCodec;
 import dev.baton.server.zab.wire.QuorumFrames;
+import dev.baton.server.zab.wire.StreamPacket;
 import dev.baton.wire.io.MalformedRecordException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +28,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +43,9 @@ import org.slf4j.LoggerFactory;
  * <p>A connection begins with the login of the learner. Then it transports packets, and between them the byte stream of
  * a snapshot. Sent packets wait for {@link #flush()}, so each turn of the event loop causes one write.
  *
+ * <p>With {@code multiAddress.enabled}, the accepting member puts the connection of a Baton learner into a
+ * {@link ResumableStream}. If its socket is silent, the learner opens another one. The state machine sees nothing of it.
+ *
  * @protocol quorum-wire.md#4-quorum-stream-quorumpacket
  */
 final class QuorumPort extends PeerPort {
@@ -46,7 +56,7 @@ final class QuorumPort extends PeerPort {
 
     private static final String OBSERVER_SOCKET = "observers";
 
-    final ListeningSocket observerSocket;
+    final PortSockets observerSockets;
     private final Storage storage;
     private final LongSupplier snapshotBytesPending;
     private final Executor workers;
@@ -64,13 +74,19 @@ final class QuorumPort extends PeerPort {
     private final Map<Long, String> votedLists = new HashMap<>();
 
     /** The addresses that peers have for themselves, if they differ from this server's file. */
-    private final Map<Long, PeerSettings.Address> otherAddresses = new HashMap<>();
+    private final Map<Long, List<Address>> otherAddresses = new HashMap<>();
 
     private boolean triesOther;
 
+    /** The port of the follower that takes the place of the leader, or 0. */
+    private int observerPort;
+
+    /** The address that {@link #toLeader} uses. */
+    private @Nullable Address leaderAddress;
+
     QuorumPort(PeerNetwork network, Storage storage, LongSupplier snapshotBytesPending, Executor workers) {
         super(network, PeerConnectionType.QUORUM);
-        this.observerSocket = newSocket(OBSERVER_SOCKET);
+        this.observerSockets = newSockets(OBSERVER_SOCKET);
         this.storage = storage;
         this.snapshotBytesPending = snapshotBytesPending;
         this.workers = workers;
@@ -91,16 +107,36 @@ final class QuorumPort extends PeerPort {
         cancelDials();
         disconnect(leader);
         PeerSettings settings = network.settings();
-        PeerSettings.Address where = null;
+        this.observerPort = observerPort;
+        List<Address> where = List.of();
         if (settings.isPeer(leader)) {
-            PeerSettings.Address other = otherAddresses.get(leader);
-            triesOther = other != null && !triesOther;
-            where = triesOther ? other : settings.addressOf(leader);
+            List<Address> other = otherAddresses.getOrDefault(leader, List.of());
+            triesOther = !other.isEmpty() && !triesOther;
+            where = triesOther ? other : settings.member(leader).addresses();
         }
-        if (where != null && observerPort != 0) {
-            where = new PeerSettings.Address(where.host(), observerPort, where.electionPort(), where.voter());
+        dial(leader, withObserverPort(where), settings.leaderConnectMillis(), null);
+    }
+
+    private List<Address> withObserverPort(List<Address> addresses) {
+        return observerPort == 0
+                ? addresses
+                : addresses.stream()
+                        .map(address -> new Address(address.host(), observerPort, address.electionPort()))
+                        .toList();
+    }
+
+    /** Opens a further socket to the leader, because the present one is silent. Its address is the last choice. */
+    private void leaveSilentSocket(long leader) {
+        PeerSettings settings = network.settings();
+        if (isDialing(leader) || !settings.isPeer(leader)) {
+            return;
         }
-        dial(leader, where, settings.leaderConnectMillis(), null);
+        List<Address> addresses =
+                new ArrayList<>(withObserverPort(settings.member(leader).addresses()));
+        if (addresses.size() > 1) {
+            Collections.rotate(addresses, -1 - addresses.indexOf(leaderAddress));
+            dial(leader, addresses, settings.connectMillis(), null);
+        }
     }
 
     /**
@@ -111,39 +147,60 @@ final class QuorumPort extends PeerPort {
         if (list.equals(votedLists.put(peer, list))) {
             return;
         }
-        PeerSettings.Address listed = network.settings().addressOf(peer);
-        PeerSettings.Address told = addressIn(list, peer);
-        if (told == null || (told.host().equals(listed.host()) && told.quorumPort() == listed.quorumPort())) {
+        List<Address> told = addressesIn(list, peer);
+        List<String> listed = quorumTexts(network.settings().member(peer).addresses());
+        if (listed.containsAll(quorumTexts(told))) {
             otherAddresses.remove(peer);
             return;
         }
         otherAddresses.put(peer, told);
         LOG.warn(
-                "member {} says that it is reached at {}:{}, and this server's file has it at {}:{}. Both are tried;"
+                "member {} says that it is reached at {}, and this server's file has it at {}. Both are tried;"
                         + " correct the file",
                 peer,
-                told.host(),
-                told.quorumPort(),
-                listed.host(),
-                listed.quorumPort());
+                String.join("|", quorumTexts(told)),
+                String.join("|", listed));
     }
 
-    private static PeerSettings.@Nullable Address addressIn(String list, long peer) {
-        PeerSettings.Address own =
-                PeerSettings.addresses(Notification.parseConfig(list)).get(peer);
-        return own == null || own.host().equals("0.0.0.0") || own.host().equals("::") ? null : own;
+    private static List<String> quorumTexts(List<Address> addresses) {
+        return addresses.stream()
+                .map(address -> address.host() + ":" + address.quorumPort())
+                .toList();
+    }
+
+    private static List<Address> addressesIn(String list, long peer) {
+        EnsembleConfig config = Notification.parseConfig(list);
+        EnsembleMember own = config == null ? null : config.members().get(peer);
+        return own == null || own.hosts().contains("0.0.0.0") || own.hosts().contains("::")
+                ? List.of()
+                : own.addresses();
     }
 
     @Override
-    void onConnected(PeerConnection connection) {
+    void onConnected(PeerConnection connection, Address address) {
+        leaderAddress = address;
+        PeerConnection silent = connectionToLeader(connection.peer());
+        if (silent != null) {
+            silent.moveToCalled(connection);
+            return;
+        }
         connections.put(connection.peer(), connection);
         toLeader = connection;
         reportUp(connection.peer());
         connection.channel().config().setAutoRead(true);
     }
 
+    private @Nullable PeerConnection connectionToLeader(long leader) {
+        return toLeader != null && toLeader.peer() == leader ? toLeader : null;
+    }
+
     @Override
     void onConnectFailed(long leader, String reason) {
+        if (connectionToLeader(leader) != null) {
+            // The state machine decides how long the leader may be silent.
+            LOG.warn("connection cannot move peer={} cause={}", leader, reason);
+            return;
+        }
         reportUnreachable(leader, reason);
         reportDown(leader);
     }
@@ -163,8 +220,7 @@ final class QuorumPort extends PeerPort {
             throw new MalformedRecordException("a learner does not begin with " + first);
         }
         long learner = info.sid();
-        PeerSettings settings = network.settings();
-        if (!connection.checkPeer(learner, settings.isPeer(learner) || settings.admitsUnlisted(learner))) {
+        if (!checkLearner(connection, learner)) {
             return;
         }
         boolean accepted = connection.socketName.equals(OBSERVER_SOCKET)
@@ -181,15 +237,39 @@ final class QuorumPort extends PeerPort {
         }
         connection.assignTo(learner);
         connections.put(learner, connection);
+        if (network.settings().multiAddress() && PeerFeatures.has(info.features(), PeerFeatures.RESUMABLE)) {
+            // The number only tells this stream from earlier ones. Certificate and login prove who resumes it.
+            connection.sendFrames(ThreadLocalRandom.current().nextLong(), () -> {});
+        }
         reportUp(learner);
         network.report(server -> server.received(learner, info));
+    }
+
+    private boolean checkLearner(PeerConnection connection, long learner) {
+        PeerSettings settings = network.settings();
+        return connection.checkPeer(learner, settings.isPeer(learner) || settings.admitsUnlisted(learner));
+    }
+
+    /** Handles the offer of the leader, the answer of a learner, or the first packet on a learner's further socket. */
+    private void onStreamPacket(PeerConnection connection, StreamPacket packet) {
+        if (!connection.isAnonymous()) {
+            if (connection == toLeader && !connection.sendsFrames()) {
+                connection.sendFrames(packet.streamId(), () -> leaveSilentSocket(connection.peer()));
+            }
+            connection.receiveFrames(packet);
+        } else if (checkLearner(connection, packet.sid())) {
+            PeerConnection known = connections.get(packet.sid());
+            if (known == null || known == toLeader || !known.moveToAccepted(connection, packet)) {
+                connection.refuse(PeerRefusalReason.UNKNOWN_STREAM, "member " + packet.sid());
+            }
+        }
     }
 
     /** Returns whether this member follows a leader, and the learner cannot take the place of it or of any voter. */
     private boolean acceptsObserver(PeerMessage.LearnerInfo info) {
         PeerSettings settings = network.settings();
         boolean voter =
-                settings.isPeer(info.sid()) && settings.addressOf(info.sid()).voter();
+                settings.isPeer(info.sid()) && settings.member(info.sid()).voter();
         return info.observer() && !voter && toLeader != null && toLeader.peer() != info.sid();
     }
 
@@ -280,6 +360,10 @@ final class QuorumPort extends PeerPort {
                 QuorumFrames.packetBytes(frames.array(), frames.position(), frames.position() + frames.readable(), max);
         if (length == QuorumFrames.INCOMPLETE) {
             return false;
+        }
+        if (StreamPacket.begins(frames.array(), frames.position())) {
+            onStreamPacket(connection, StreamPacket.read(connection.take(length)));
+            return true;
         }
         PeerMessage message = QuorumCodec.decode(connection.take(length));
         if (isFirst) {
@@ -405,6 +489,7 @@ final class QuorumPort extends PeerPort {
         congested.remove(connection);
         if (toLeader == connection) {
             toLeader = null;
+            cancelDial(connection.peer());
         }
         endTransfers(connection);
         connection.close();
@@ -424,7 +509,7 @@ final class QuorumPort extends PeerPort {
     @Override
     void close() {
         List.copyOf(connections.values()).forEach(this::forget);
-        observerSocket.close();
+        observerSockets.close();
         super.close();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.server.PortReservation;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.election.Notification;
@@ -60,7 +61,7 @@ class ElectionConnectionsTest extends PeerSuite {
     /** Each connection is open for a moment. An earlier version then tried again without a delay. */
     @Test
     void aMemberThatOthersDoNotListCallsThemLessAndLessOften() throws IOException {
-        SortedMap<Long, PeerSettings.Address> without3 = new TreeMap<>(members);
+        SortedMap<Long, EnsembleMember> without3 = new TreeMap<>(members);
         without3.remove(3L);
         PeerSettings settings = new PeerSettings(1, without3, 5_000, 5_000, HANDSHAKE_MILLIS, PACKET_BYTES_MAX);
         TestPeer one = kept(new TestPeer(settings)).started();
@@ -97,7 +98,17 @@ class ElectionConnectionsTest extends PeerSuite {
     @Test
     void whoSaysThatItIsElsewhereIsCalledThereToo() throws IOException {
         PeerSettings settings = new PeerSettings(
-                2, members, 5_000, 5_000, HANDSHAKE_MILLIS, 5_000, PACKET_BYTES_MAX, true, false, PeerSecurity.NONE);
+                2,
+                members,
+                5_000,
+                5_000,
+                HANDSHAKE_MILLIS,
+                5_000,
+                PACKET_BYTES_MAX,
+                true,
+                false,
+                false,
+                PeerSecurity.NONE);
         kept(new TestPeer(settings)).accepting();
         ServerSocket listed = played(members.get(1L).electionPort());
         PortReservation reserved = kept(PortReservation.open());
@@ -118,7 +129,17 @@ class ElectionConnectionsTest extends PeerSuite {
     @Test
     void anImpossiblePortInAHelloIsIgnored() throws IOException {
         PeerSettings settings = new PeerSettings(
-                2, members, 5_000, 5_000, HANDSHAKE_MILLIS, 5_000, PACKET_BYTES_MAX, true, false, PeerSecurity.NONE);
+                2,
+                members,
+                5_000,
+                5_000,
+                HANDSHAKE_MILLIS,
+                5_000,
+                PACKET_BYTES_MAX,
+                true,
+                false,
+                false,
+                PeerSecurity.NONE);
         kept(new TestPeer(settings)).accepting();
         ServerSocket listed = played(members.get(1L).electionPort());
         sayHello(2, hello(1, 99_999));
@@ -218,6 +239,7 @@ class ElectionConnectionsTest extends PeerSuite {
                 PACKET_BYTES_MAX,
                 true,
                 true,
+                false,
                 PeerSecurity.NONE);
         TestPeer one = kept(new TestPeer(settings)).accepting();
         Socket three = callElection(1);

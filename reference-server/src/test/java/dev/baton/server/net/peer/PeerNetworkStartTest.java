@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.server.PortReservation;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.PeerMessage;
@@ -33,9 +34,9 @@ class PeerNetworkStartTest {
         try (PortReservation quorum = PortReservation.open();
                 PortReservation election = PortReservation.open();
                 PortReservation other = PortReservation.open()) {
-            SortedMap<Long, PeerSettings.Address> members = new TreeMap<>();
-            members.put(1L, new PeerSettings.Address("127.0.0.1", quorum.port(), election.port(), true));
-            members.put(2L, new PeerSettings.Address("127.0.0.1", other.port(), other.port(), true));
+            SortedMap<Long, EnsembleMember> members = new TreeMap<>();
+            members.put(1L, EnsembleMember.of(1L, "127.0.0.1", quorum.port(), election.port()));
+            members.put(2L, EnsembleMember.of(2L, "127.0.0.1", other.port(), other.port()));
             try (TestPeer one = new TestPeer(new PeerSettings(1, members, 5_000, 5_000, HANDSHAKE_MILLIS, 1 << 20));
                     Socket silentVoter = new Socket(InetAddress.getLoopbackAddress(), election.port());
                     Socket learner = new Socket(InetAddress.getLoopbackAddress(), quorum.port())) {

@@ -2,6 +2,7 @@ package dev.baton.server.net.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.server.ensemble.EnsembleMember;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,10 +22,10 @@ class PeerSettingsTest {
         "-1, false"
     })
     void anUnlistedMemberNeedsAFreeNumber(long sid, boolean admitted) {
-        SortedMap<Long, PeerSettings.Address> members = new TreeMap<>();
-        members.put(1L, new PeerSettings.Address("a", 1, 2, true));
-        members.put(1001L, new PeerSettings.Address("b", 1, 2, true));
-        PeerSettings settings = new PeerSettings(1, members, 1, 1, 1, 1, 1, true, false, PeerSecurity.NONE);
+        SortedMap<Long, EnsembleMember> members = new TreeMap<>();
+        members.put(1L, EnsembleMember.of(1L, "a", 1, 2));
+        members.put(1001L, EnsembleMember.of(1001L, "b", 1, 2));
+        PeerSettings settings = new PeerSettings(1, members, 1, 1, 1, 1, 1, true, false, false, PeerSecurity.NONE);
         assertThat(settings.admitsUnlisted(sid)).isEqualTo(admitted);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.server.PortReservation;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.PeerMessage;
@@ -37,14 +38,14 @@ abstract class PeerSuite {
     static final String HOST = "127.0.0.1";
 
     final List<AutoCloseable> open = new ArrayList<>();
-    final SortedMap<Long, PeerSettings.Address> members = new TreeMap<>();
+    final SortedMap<Long, EnsembleMember> members = new TreeMap<>();
 
     @BeforeEach
     void reservePorts() {
         for (long sid = 1; sid <= 3; sid++) {
             PortReservation quorum = kept(PortReservation.open());
             PortReservation election = kept(PortReservation.open());
-            members.put(sid, new PeerSettings.Address(HOST, quorum.port(), election.port(), true));
+            members.put(sid, EnsembleMember.of(sid, HOST, quorum.port(), election.port()));
         }
     }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.server.CapturedLog;
 import dev.baton.server.PortReservation;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.sasl.PasswordLogin;
 import dev.baton.server.net.sasl.SaslUsers;
@@ -66,7 +67,17 @@ class SecureConnectionsTest extends PeerSuite {
 
     private TestPeer member(long self, PeerSecurity security) throws IOException {
         return kept(new TestPeer(new PeerSettings(
-                self, members, 5_000, 5_000, HANDSHAKE_MILLIS, 5_000, PACKET_BYTES_MAX, false, false, security)));
+                self,
+                members,
+                5_000,
+                5_000,
+                HANDSHAKE_MILLIS,
+                5_000,
+                PACKET_BYTES_MAX,
+                false,
+                false,
+                false,
+                security)));
     }
 
     /** Sends votes and packets between members 1 and 3, in both directions. */
@@ -91,19 +102,29 @@ class SecureConnectionsTest extends PeerSuite {
     /** Member 2 follows member 3. Member 1 is an observer, which tries it without TLS, without a login, and with both. */
     @Test
     void thePortForObserversNeedsTlsAndSaslToo() throws IOException {
-        PeerSettings.Address own = members.get(1L);
-        members.put(1L, new PeerSettings.Address(own.host(), own.quorumPort(), own.electionPort(), false));
+        EnsembleMember own = members.get(1L);
+        members.put(1L, own.asObserver());
         PeerSecurity both = new PeerSecurity(tls("member.pem", true, false, true), LOGIN);
         member(3, both).accepting();
         TestPeer follower = member(2, both).accepting();
         int port = kept(PortReservation.open()).port();
-        follower.run(() -> follower.network.listenForObservers(new Endpoint(own.host(), port)));
+        follower.run(() -> follower.network.listenForObservers(List.of(new Endpoint(own.host(), port))));
         follower.order(new PeerCommand.Connect(3));
         follower.awaitTold(up(3, PeerConnectionType.QUORUM));
         PeerMessage info = new PeerMessage.LearnerInfo(true, 0, 1, PeerMessage.LearnerInfo.PROTOCOL_VERSION, 0, 0);
         for (PeerSecurity security : List.of(new PeerSecurity(null, LOGIN), withTls("member.pem"), both)) {
             try (TestPeer observer = new TestPeer(new PeerSettings(
-                    1, members, 5_000, 5_000, HANDSHAKE_MILLIS, 5_000, PACKET_BYTES_MAX, false, false, security))) {
+                    1,
+                    members,
+                    5_000,
+                    5_000,
+                    HANDSHAKE_MILLIS,
+                    5_000,
+                    PACKET_BYTES_MAX,
+                    false,
+                    false,
+                    false,
+                    security))) {
                 observer.order(new PeerCommand.Connect(2, port));
                 observer.awaitTold(told -> !told.isEmpty());
                 observer.send(2, info);

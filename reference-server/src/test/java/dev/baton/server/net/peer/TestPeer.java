@@ -3,8 +3,10 @@ package dev.baton.server.net.peer;
 import static dev.baton.server.net.peer.PeerEvent.event;
 import static org.awaitility.Awaitility.await;
 
-import dev.baton.server.net.Endpoint;
+import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.net.ServerEventLoop;
+import dev.baton.server.options.ServerOptions;
+import dev.baton.server.start.OptionMapper;
 import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerMessage;
 import java.io.IOException;
@@ -29,8 +31,10 @@ final class TestPeer implements AutoCloseable {
         network = new PeerNetwork(eventLoop, settings, storage, () -> 0, call -> told.add(event(call)), change -> {});
         storage.onReceived(
                 (receiver, ok) -> eventLoop.executor().execute(() -> network.snapshotReceived(receiver, ok)));
-        PeerSettings.Address own = settings.members().get(settings.self());
-        network.bind(new Endpoint(own.host(), own.electionPort()), new Endpoint(own.host(), own.quorumPort()))
+        EnsembleMember own = settings.members().get(settings.self());
+        network.bind(
+                        OptionMapper.electionEndpoints(ServerOptions.DEFAULT, own),
+                        OptionMapper.quorumEndpoints(ServerOptions.DEFAULT, own))
                 .join();
     }
 

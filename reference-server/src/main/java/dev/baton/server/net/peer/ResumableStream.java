@@ -1,0 +1,152 @@
+package dev.baton.server.net.peer;
+
+import dev.baton.wire.io.MalformedRecordException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+
+/**
+ * One end of a stream of bytes that can continue on another socket. It has no I/O and no clock.
+ *
+ * <p>The bytes travel in frames. Each frame says where its bytes lie in the stream, and acknowledges the bytes of the
+ * other direction. The sender keeps each byte until its acknowledgement, and repeats these bytes on a new socket. The
+ * receiver skips bytes that it has, and refuses a gap. So it passes on each byte once and in order.
+ *
+ * @protocol quorum-wire.md#resumable-streams
+ */
+final class ResumableStream {
+    /** A socket is silent if this end sends so many heartbeats without receiving a byte. */
+    static final int SILENT_HEARTBEATS_MAX = 4;
+
+    private static final int HEADER_BYTES = Long.BYTES + Long.BYTES + Integer.BYTES;
+    private static final int ACKNOWLEDGE_BYTES = 1 << 20;
+    private static final byte[] NO_BYTES = new byte[0];
+
+    /** The number by which both ends name this stream. */
+    final long id;
+
+    /** The contents of the sent frames that the peer has not acknowledged completely. */
+    private final Queue<byte[]> kept = new ArrayDeque<>();
+
+    private long keptOffset;
+    private long sent;
+    private long acknowledgedByPeer;
+    private long received;
+    private long acknowledgedToPeer;
+    private int silentHeartbeats;
+
+    // The frame that is arriving.
+    private final ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
+    private long frameOffset;
+    private int frameRest;
+
+    ResumableStream(long id) {
+        this.id = id;
+    }
+
+    /** Returns the frame for the next bytes. The caller must not change the array afterwards. */
+    ByteBuf send(byte[] bytes) {
+        kept.add(bytes);
+        sent += bytes.length;
+        return frame(sent - bytes.length, bytes);
+    }
+
+    /** Returns an empty frame, which acknowledges the received bytes. */
+    ByteBuf acknowledge() {
+        return frame(sent, NO_BYTES);
+    }
+
+    private ByteBuf frame(long offset, byte[] bytes) {
+        acknowledgedToPeer = received;
+        ByteBuffer front = ByteBuffer.allocate(HEADER_BYTES)
+                .putLong(offset)
+                .putLong(received)
+                .putInt(bytes.length);
+        return Unpooled.wrappedBuffer(front.array(), bytes);
+    }
+
+    /** Forgets the old socket, and returns the first frames for the new one. There is at least one. */
+    List<ByteBuf> resume() {
+        header.clear();
+        frameRest = 0;
+        silentHeartbeats = 0;
+        List<ByteBuf> frames = new ArrayList<>();
+        long offset = keptOffset;
+        for (byte[] bytes : kept) {
+            frames.add(frame(offset, bytes));
+            offset += bytes.length;
+        }
+        frames.add(acknowledge());
+        return frames;
+    }
+
+    /**
+     * Reads a part of one frame, and returns its new bytes as a slice of {@code in}. There can be none.
+     *
+     * @throws MalformedRecordException if bytes are missing, or if the peer acknowledges bytes that it cannot have
+     */
+    ByteBuf receive(ByteBuf in) {
+        silentHeartbeats = 0;
+        if (frameRest == 0) {
+            while (header.hasRemaining() && in.isReadable()) {
+                header.put(in.readByte());
+            }
+            if (!header.hasRemaining()) {
+                beginFrame();
+            }
+        }
+        int length = Math.min(frameRest, in.readableBytes());
+        int repeated = (int) Math.min(length, received - frameOffset);
+        frameOffset += length;
+        frameRest -= length;
+        received += length - repeated;
+        return in.skipBytes(repeated).readSlice(length - repeated);
+    }
+
+    private void beginFrame() {
+        long offset = header.flip().getLong();
+        long acknowledged = header.getLong();
+        int length = header.getInt();
+        header.clear();
+        if (offset < 0 || offset > received || length < 0) {
+            throw new MalformedRecordException(
+                    "frame of " + length + " bytes at " + offset + " after " + received + " bytes");
+        }
+        if (acknowledged < acknowledgedByPeer || acknowledged > sent) {
+            throw new MalformedRecordException(
+                    "acknowledgement of " + acknowledged + " bytes, not " + acknowledgedByPeer + " to " + sent);
+        }
+        frameOffset = offset;
+        frameRest = length;
+        acknowledgedByPeer = acknowledged;
+        while (!kept.isEmpty() && keptOffset + kept.element().length <= acknowledged) {
+            keptOffset += kept.remove().length;
+        }
+    }
+
+    /** Returns whether the peer keeps so many bytes that it should not wait for the next heartbeat. */
+    boolean mustAcknowledge() {
+        return received - acknowledgedToPeer >= ACKNOWLEDGE_BYTES;
+    }
+
+    /** Returns the number of sent bytes that the peer has not acknowledged. */
+    long unacknowledgedBytes() {
+        return sent - acknowledgedByPeer;
+    }
+
+    /**
+     * Counts the time of one heartbeat. Returns true, and counts again from zero, if the socket is silent. A pause of
+     * this member is only one heartbeat, however long it is.
+     */
+    boolean countSilence() {
+        boolean silent = ++silentHeartbeats > SILENT_HEARTBEATS_MAX;
+        if (silent) {
+            silentHeartbeats = 0;
+        }
+        return silent;
+    }
+}
