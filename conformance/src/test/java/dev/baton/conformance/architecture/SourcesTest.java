@@ -52,7 +52,7 @@ class SourcesTest {
         "recipes, 26292",
         "client-bindings, 503",
         "spring-starter, 7376",
-        "server-core, 25882",
+        "server-core, 25913",
         "reference-server, 27712",
         "cli, 8032",
         "testing, 6728",
