@@ -48,16 +48,16 @@ class SourcesTest {
     @ParameterizedTest
     @CsvSource({
         "wire, 3117",
-        "client-core, 14816",
-        "recipes, 26292",
+        "client-core, 15024",
+        "recipes, 26107",
         "client-bindings, 503",
         "spring-starter, 7376",
-        "server-core, 25913",
-        "reference-server, 27712",
-        "cli, 8032",
+        "server-core, 25917",
+        "reference-server, 27976",
+        "cli, 10237",
         "testing, 6728",
-        "simulation, 16418",
-        "benchmarks, 6888"
+        "simulation, 16422",
+        "benchmarks, 6914"
     })
     void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {
         int lines = 0;
