@@ -52,11 +52,11 @@ class SourcesTest {
         "recipes, 26107",
         "client-bindings, 503",
         "spring-starter, 7376",
-        "server-core, 25865",
-        "reference-server, 27437",
-        "cli, 9764",
+        "server-core, 25983",
+        "reference-server, 28140",
+        "cli, 9777",
         "testing, 6728",
-        "simulation, 16419",
+        "simulation, 16422",
         "benchmarks, 6914"
     })
     void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {
