@@ -42,7 +42,7 @@ class ConfigCheckTest {
         assertThat(errorsOf(
                         "multiAddress.enabled=true", "server.1=127.0.0.1:1:2|127.0.0.1:3:4", "server.2=127.0.0.1:5:6"))
                 .isEmpty();
-        assertThat(new ConfigCheck(dir.resolve("zoo.cfg")).findings())
+        assertThat(findingsOf(dir.resolve("zoo.cfg")))
                 .anyMatch(finding -> finding.detail().startsWith("127.0.0.1:2 does not answer"))
                 .anyMatch(finding -> finding.detail().startsWith("127.0.0.1:4 does not answer"));
     }
