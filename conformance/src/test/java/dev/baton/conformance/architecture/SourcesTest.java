@@ -55,7 +55,7 @@ class SourcesTest {
         "server-core, 25983",
         "reference-server, 28140",
         "cli, 9777",
-        "testing, 6728",
+        "testing, 6729",
         "simulation, 16422",
         "benchmarks, 6914"
     })

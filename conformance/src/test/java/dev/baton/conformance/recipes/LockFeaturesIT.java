@@ -247,13 +247,16 @@ class LockFeaturesIT extends RecipeSuite {
                 client(kind), path, LockOptions.DEFAULT.withHealthCheck(HealthCheck.polling(healthy::get, often)));
         LockHandle held = mutex.acquire(LIMIT);
         CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
+        CompletableFuture<LockContext> task = new CompletableFuture<>();
         CompletableFuture<Boolean> cancelledAtHandOver = new CompletableFuture<>();
         Mutex.on(client(kind), path).acquireAsync(LIMIT).thenAccept(next -> {
-            cancelledAtHandOver.complete(cancelled.isDone());
+            // The actions of the task run on another thread, so only its state is certain at this moment.
+            cancelledAtHandOver.complete(task.isDone() && task.join().isCancelled());
             next.release();
         });
         awaitChildren(kind, path, 2);
         assertThatThrownBy(() -> held.run(context -> {
+                    task.complete(context);
                     context.onCancel(() -> cancelled.complete(true));
                     healthy.set(false);
                     new CountDownLatch(1).await();
@@ -262,6 +265,7 @@ class LockFeaturesIT extends RecipeSuite {
                 .isInstanceOf(LockLostException.class);
         assertThat(get(held.lost())).isEqualTo(LostReason.UNHEALTHY);
         assertThat(get(cancelledAtHandOver)).isTrue();
+        assertThat(cancelled).isDone();
         awaitChildren(kind, path, 0);
 
         CompletableFuture<Boolean> never = new CompletableFuture<>();

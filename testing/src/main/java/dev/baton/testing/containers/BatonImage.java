@@ -71,6 +71,7 @@ final class BatonImage {
             "io.netty.channel.Channel",
             "io.netty.channel.epoll.Epoll",
             "io.netty.channel.unix.Socket",
+            "io.netty.channel.uring.IoUring",
             "io.netty.handler.codec.ByteToMessageDecoder",
             "io.netty.handler.codec.http.HttpServerCodec",
             "io.netty.handler.ssl.SslHandler",

@@ -236,7 +236,7 @@ class AdminSecurityTest {
                     .map((MatchResult label) -> label.group(1))
                     .forEach(labels::add);
             assertThat(labels)
-                    .isSubsetOf("area", "dir", "gc", "pool", "quantile", "stage", "state", "version", "member");
+                    .isSubsetOf("area", "dir", "gc", "of", "pool", "quantile", "stage", "state", "version", "member");
         }
     }
 }
