@@ -405,6 +405,8 @@ class RunbookIT {
     }
 
     private static void slowWrites(RunbookPage page) {
+        // After a hundred fast syncs, the 99th percentile would not show one slow sync.
+        resetStatistics();
         run("zk1", """
                 disks() { for host in zk2 zk3; do ssh $host fsfreeze $1 /var/lib/baton; done; }
                 coproc baton shell 2>&1
@@ -420,11 +422,15 @@ class RunbookIT {
         page.prints("zk1", "SLOW DISK");
         page.prints("zk1", " leads.");
         // Otherwise the percentiles show the slow disks for two minutes.
+        resetStatistics();
+        page.prints("zk1", FINE);
+    }
+
+    private static void resetStatistics() {
         run(
                 "zk1",
                 "for host in zk1 zk2 zk3; do curl -sf -X POST -H 'Authorization: digest super:secret'"
                         + " $host:8080/commands/stat_reset; done");
-        page.prints("zk1", FINE);
     }
 
     private static void tooManyConnections(RunbookPage page) throws IOException {

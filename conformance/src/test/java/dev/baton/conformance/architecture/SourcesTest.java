@@ -53,7 +53,7 @@ class SourcesTest {
         "client-bindings, 503",
         "spring-starter, 7376",
         "server-core, 25983",
-        "reference-server, 28140",
+        "reference-server, 28135",
         "cli, 9777",
         "testing, 6729",
         "simulation, 16422",

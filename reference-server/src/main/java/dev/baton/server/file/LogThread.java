@@ -48,10 +48,8 @@ final class LogThread implements AutoCloseable {
     private boolean failed;
     private long slowSyncCount;
 
-    /** Whether the log has entries that are not synced yet, and since when. */
-    private boolean appending;
-
-    private long appendingSinceNanos;
+    /** The start of the work for the next sync. A disk can also stall in the operations before the sync. */
+    private long begunNanos;
 
     private final SyncTimes syncTimes;
 
@@ -129,6 +127,7 @@ final class LogThread implements AutoCloseable {
      * if the order requires it.
      */
     private void batch(StorageOp[] first) {
+        begunNanos = clock.getAsLong();
         try {
             long token = StorageOp.NO_TOKEN;
             long bytes = 0;
@@ -156,21 +155,16 @@ final class LogThread implements AutoCloseable {
     }
 
     private void sync() throws IOException {
-        long begun = clock.getAsLong();
-        if (writer.sync()) {
-            long now = clock.getAsLong();
-            syncTimes.record((now - begun) / NANOS_PER_MILLI, now);
-            reportIfSlow();
+        if (!writer.sync()) {
+            return;
         }
-    }
-
-    /** Reports a disk that was slow. A file system can also delay the creation of a file, before the sync begins. */
-    private void reportIfSlow() {
-        long millis = (clock.getAsLong() - appendingSinceNanos) / NANOS_PER_MILLI;
-        if (millis >= slowSyncMillis && appending && !abandoned) {
+        long now = clock.getAsLong();
+        long millis = (now - begunNanos) / NANOS_PER_MILLI;
+        begunNanos = now;
+        syncTimes.record(millis, now);
+        if (millis >= slowSyncMillis && !abandoned) {
             listener.slowSync(directory.toString(), millis, ++slowSyncCount);
         }
-        appending = false;
     }
 
     /** Returns the times that the disk took to sync the log. Any thread can call this method. */
@@ -188,10 +182,6 @@ final class LogThread implements AutoCloseable {
         switch (op.kind()) {
             case APPEND -> {
                 StorageOp.Append append = (StorageOp.Append) op;
-                if (!appending) {
-                    appending = true;
-                    appendingSinceNanos = clock.getAsLong();
-                }
                 writer.append(append.zxid(), append.entry());
                 return append.entry().length;
             }
@@ -211,7 +201,10 @@ final class LogThread implements AutoCloseable {
                 writer.roll();
                 rebuilt(op.token(), tasks.installSnapshot(((StorageOp.InstallSnapshot) op).zxid()));
             }
-            case ROLL -> writer.roll();
+            case ROLL -> {
+                sync();
+                writer.roll();
+            }
             case PURGE -> tasks.purge(((StorageOp.Purge) op).snapshotsKept());
             case SNAPSHOT_BEGIN, SNAPSHOT_BYTES, SNAPSHOT_ABORT -> tasks.snapshot(op);
             case SNAPSHOT_COMMIT -> {
@@ -224,6 +217,8 @@ final class LogThread implements AutoCloseable {
     }
 
     private void rebuilt(long token, @Nullable DataTree tree) {
+        // The time for building a tree says nothing about the disk.
+        begunNanos = clock.getAsLong();
         if (tree != null && !abandoned) {
             listener.treeRebuilt(token, tree);
         }

@@ -1,0 +1,78 @@
+package dev.baton.server.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyInt;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.verify;
+
+import dev.baton.server.storage.StorageListener;
+import dev.baton.server.zab.StorageOp;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests which times the log thread reports as those of the disk. */
+class LogThreadTest {
+    private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final AtomicLong clock = new AtomicLong();
+    private final StorageListener listener = mock(StorageListener.class);
+    private final LogThread.Tasks tasks = mock(LogThread.Tasks.class);
+    private final Worker worker = new WorkerThread("test-log", error -> {});
+
+    @TempDir
+    private Path dir;
+
+    private LogFileAllocator allocator;
+    private LogThread log;
+
+    @BeforeEach
+    void start() throws IOException {
+        DataDir data = new DataDir(dir, dir, FileOpener.REAL);
+        data.create();
+        allocator = new LogFileAllocator(data, 0, new WorkerThread("test-ahead", error -> {}), clock::get);
+        log = new LogThread(
+                new LogWriter(allocator, false), listener, tasks, dir, 1_000, (name, onError) -> worker, clock::get);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        log.close();
+        allocator.close();
+    }
+
+    @Test
+    void aStallInAnOperationBeforeTheAppendCounts() throws IOException {
+        doAnswer(call -> clock.addAndGet(STALL_NANOS)).when(tasks).purge(anyInt());
+        run(new StorageOp.Purge(3), append(1));
+        assertThat(log.syncTimes().max()).isEqualTo(2_000);
+        verify(listener).slowSync(dir.toString(), 2_000, 1);
+    }
+
+    @Test
+    void idleTimeAfterTheEndOfAFileDoesNotCount() throws IOException {
+        run(append(1), new StorageOp.Roll());
+        clock.addAndGet(STALL_NANOS);
+        run(append(2));
+        assertThat(log.syncTimes().count()).isEqualTo(2);
+        verify(listener, never()).slowSync(any(), anyLong(), anyLong());
+    }
+
+    private static StorageOp append(long zxid) {
+        return new StorageOp.Append(zxid, zxid, new byte[40]);
+    }
+
+    private void run(StorageOp... ops) throws IOException {
+        log.submit(ops);
+        worker.awaitQueued();
+    }
+}
