@@ -240,19 +240,21 @@ final class LogTail {
 
         /**
          * Returns whether the zeros in the first record are probably its data. The record has its frame, and the zeros
-         * neither begin nor end at the border of a sector.
+         * neither begin nor end at the border of a sector. Zeros of a number can adjoin a lost sector. So a place near
+         * the border counts too, if the file also lacks the end of its last record.
          */
         private boolean isZeroData(int follower) {
             int length = view.getInt(Long.BYTES);
             if (length + LogFormat.RECORD_OVERHEAD_BYTES != follower || tail[follower - 1] != LogFormat.END_OF_RECORD) {
                 return false;
             }
+            int slack = endsWithRecord(follower) ? 0 : Long.BYTES;
             int run = 0;
             for (int at = LogFormat.RECORD_HEADER_BYTES; at < follower; at++) {
                 if (tail[at] == 0) {
                     run++;
                 } else {
-                    boolean atBorder = isBorder(at) || isBorder(at - run);
+                    boolean atBorder = isBorderIn(at - slack, at) || isBorderIn(at - run, at - run + slack);
                     if (run >= SECTOR_BYTES && atBorder) {
                         return false;
                     }
@@ -262,8 +264,16 @@ final class LogTail {
             return true;
         }
 
-        private boolean isBorder(int at) {
-            return (sectorOffset + at) % SECTOR_BYTES == 0;
+        private boolean isBorderIn(int first, int last) {
+            return (sectorOffset + last) % SECTOR_BYTES <= last - first;
+        }
+
+        private boolean endsWithRecord(int follower) {
+            int end = follower;
+            for (int at = follower; at >= 0; at = follower(end)) {
+                end = at + sizeOf(at);
+            }
+            return end == tail.length;
         }
 
         /** Returns whether a sector has only zeros in its part of the first {@code limit} bytes. */

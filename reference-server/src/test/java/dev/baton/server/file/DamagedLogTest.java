@@ -9,6 +9,7 @@ import dev.baton.server.zab.StorageOp;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.EnsembleRecord;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -106,6 +107,39 @@ class DamagedLogTest {
         assertThatThrownBy(() -> Disks.recover(other))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("log.1 is damaged at byte 16");
+    }
+
+    /** The zeros of the lost sector merge with zeros of the record on both sides, so they begin at no border. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLostSectorBesideZerosIsTornIfTheEndIsMissingToo(boolean endIsMissing, @TempDir Path other)
+            throws IOException {
+        byte[] data = new byte[2_000];
+        data[0] = 0x7f;
+        int dataAt = LogFormat.HEADER_BYTES
+                + LogFormat.RECORD_HEADER_BYTES
+                + new String(Entries.create(1, data, 0), StandardCharsets.ISO_8859_1).indexOf(0x7f);
+        Arrays.fill(data, 0, SECTOR - 2 - dataAt, (byte) 1);
+        Arrays.fill(data, SECTOR - dataAt, SECTOR - dataAt + 100, (byte) 1);
+        Recorder recorder = new Recorder();
+        FileStorage storage = new FileStorage(Disks.options(other).withPreallocBytes(0), recorder);
+        storage.recover();
+        for (long zxid = 1; zxid <= 3; zxid++) {
+            storage.submit(new StorageOp.Append(zxid, zxid, Entries.create(zxid, data, Entries.TIME)));
+        }
+        recorder.awaitPersisted(3);
+        storage.close();
+        Path file = Disks.versionDir(other).resolve("log.1");
+        byte[] whole = Files.readAllBytes(file);
+        byte[] torn = Arrays.copyOf(whole, whole.length - BatchEnd.BYTES - (endIsMissing ? SECTOR : 0));
+        Arrays.fill(torn, SECTOR, 2 * SECTOR, (byte) 0);
+        Files.write(file, torn);
+
+        if (endIsMissing) {
+            assertThat(Disks.recover(other).lastZxid()).isZero();
+        } else {
+            assertThatThrownBy(() -> Disks.recover(other)).hasMessageContaining("log.1 is damaged");
+        }
     }
 
     /** A power cut has taken one sector and the mark of a batch whose transactions lie minutes apart. */
