@@ -3,6 +3,7 @@ package dev.baton.client.internal.mirror;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
 import dev.baton.client.error.BatonException;
+import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.ResponseTooLargeException;
@@ -460,7 +461,8 @@ public final class TreeMirrorDriver implements AutoCloseable {
             List<String> names,
             @Nullable Throwable error) {
         boolean failed = error != null && !countsAsMissing(ask, error);
-        if (failed && error instanceof BatonException known && isUp(client.state())) {
+        boolean closing = error instanceof ClientClosedException;
+        if (failed && !closing && error instanceof BatonException known && isUp(client.state())) {
             LOG.warn("a cache cannot read and tries again: {}", known.getMessage());
         }
         lock.lock();
