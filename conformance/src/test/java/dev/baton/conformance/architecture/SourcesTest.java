@@ -48,12 +48,12 @@ class SourcesTest {
     @ParameterizedTest
     @CsvSource({
         "wire, 3117",
-        "client-core, 15024",
+        "client-core, 15026",
         "recipes, 26107",
         "client-bindings, 503",
         "spring-starter, 7376",
-        "server-core, 25983",
-        "reference-server, 28135",
+        "server-core, 26002",
+        "reference-server, 28145",
         "cli, 9777",
         "testing, 6729",
         "simulation, 16422",

@@ -268,7 +268,7 @@ final class Proposer {
     }
 
     /**
-     * Handles a request that a learner has forwarded. Each one becomes a transaction, even one that fails. The client's
+     * Handles a request that a learner has forwarded. Each write becomes a transaction, even one that fails. The client's
      * own server replies when it applies that transaction. A learner of Baton waits before it exceeds half of the limit
      * here.
      */
@@ -281,6 +281,14 @@ final class Proposer {
         } else {
             context.zab.disconnect(learner, TransitionReason.TOO_MANY_WRITES);
         }
+    }
+
+    /**
+     * Returns whether requests of a learner wait for room. Its syncs must then wait behind them. A client that has lost
+     * its connection uses a sync to learn whether its last write took effect.
+     */
+    boolean hasWaiting(long learner) {
+        return bytesOfLearners.containsKey(learner);
     }
 
     /** Drops the waiting requests of a learner that has disconnected. For its clients, the outcome is unknown. */
@@ -325,6 +333,10 @@ final class Proposer {
     }
 
     private void take(long learner, PeerMessage.Request request) {
+        if (request.isSync()) {
+            context.zab.received(learner, request);
+            return;
+        }
         if (!context.isLeading()) {
             relay(learner, request);
             return;

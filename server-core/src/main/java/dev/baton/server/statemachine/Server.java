@@ -340,9 +340,16 @@ public final class Server implements PeerListener {
             measureAck(peer, ack.zxid());
         } else if (message instanceof PeerMessage.Ping && context.isServing() && !context.isLeading()) {
             zab.touch(service.sessionManager.takeTouches());
-        } else if (message instanceof PeerMessage.Request request && request.isSync() && context.isLeading()) {
-            // The client extends its lease with the reply, and a report through an observer master can be late.
-            service.sessionManager.touch(request.sessionId());
+        } else if (message instanceof PeerMessage.Request request && request.isSync()) {
+            if (context.isLeading()) {
+                // The client extends its lease with the reply, and a report through an observer master can be late.
+                service.sessionManager.touch(request.sessionId());
+            }
+            if (service.proposer.hasWaiting(peer)) {
+                service.proposer.request(peer, request);
+                takeResultsAndResume();
+                return;
+            }
         }
         if (zab.received(peer, message) && context.isServing()) {
             if (message instanceof PeerMessage.Sample || message instanceof PeerMessage.StateChange) {

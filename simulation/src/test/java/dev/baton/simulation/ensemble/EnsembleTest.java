@@ -500,6 +500,28 @@ class EnsembleTest {
         }
     }
 
+    /** Otherwise the client would conclude that its create was lost, and leave a znode that blocks a lock. */
+    @Test
+    void aSyncAfterAReconnectionWaitsForTheWriteThatTheLeaderHasHeldBack() {
+        Ensemble ensemble = Ensemble.started(
+                21, 3, 0, config -> config.withLimits(new ServerLimits(1_000, 4 << 20, 16 << 20, 2, 100_000, 8, 100)));
+        ScriptedClient client = ensemble.open(ensemble.follower());
+        ScriptedClient other = ensemble.open(ensemble.follower(1));
+        ensemble.servers().forEach(server -> server.disk().stallUntil(ensemble.now() + 2 * Ensemble.TICK));
+        for (int i = 0; i < 20; i++) {
+            other.send(new SetData.Request("/", new byte[0], -1));
+        }
+        ensemble.run(20 * Ensemble.MILLI);
+        client.send(ScriptedClient.create("/lock", 1));
+        ensemble.run(20 * Ensemble.MILLI);
+        client.drop();
+
+        ScriptedClient again = ensemble.resume(client, ensemble.follower());
+        again.send(new Sync.Request("/"));
+        assertThat(ensemble.call(again, new Exists.Request("/lock", false)).ok())
+                .isTrue();
+    }
+
     @Test
     void aLeaderDisconnectsALearnerThatForwardsTooMuch() {
         int bytesMax = 100_000;
