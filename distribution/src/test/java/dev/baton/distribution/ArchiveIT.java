@@ -216,11 +216,14 @@ class ArchiveIT {
                 String output = run(
                         "sh",
                         "-c",
-                        "BATON_CONNECT=" + server + " \"$0\" " + line,
+                        "BATON_CONNECT=" + server + " \"$0\" " + line + "; echo exit=$?",
                         script("baton"),
                         home.resolve("conf/zoo.cfg").toString());
                 millis.merge(line, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start), Math::min);
-                assertThat(output).doesNotContain("Usage:", "does not exist");
+                // A command that fails at once must not count as a fast answer.
+                assertThat(output)
+                        .as(line)
+                        .containsIgnoringCase(line.endsWith("127.0.0.1:1") ? "connection refused" : "exit=0");
             }
         }
         System.out.println("Milliseconds of the commands: " + millis);
