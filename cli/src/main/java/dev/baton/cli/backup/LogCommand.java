@@ -8,6 +8,7 @@ import dev.baton.server.backup.Change;
 import dev.baton.server.backup.Difference;
 import dev.baton.server.backup.History;
 import dev.baton.server.backup.ProgressListener;
+import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -64,7 +65,7 @@ public final class LogCommand {
             Predicate<Change> isLater = since == null ? change -> true : Source.after(since);
             Deque<Change> last = new ArrayDeque<>();
             history.forEachChange(0, history.range().lastZxid(), change -> {
-                if (isLater.test(change) && (path == null || isBelow(change.path(), path))) {
+                if (isLater.test(change) && (path == null || ZnodePath.isWithin(change.path(), path))) {
                     last.add(change);
                     if (last.size() > (max == null ? CHANGES_MAX : max)) {
                         last.remove();
@@ -74,10 +75,6 @@ public final class LogCommand {
             print(List.copyOf(last), history);
         }
         return ExitCode.OK;
-    }
-
-    static boolean isBelow(String path, String top) {
-        return top.equals("/") || path.equals(top) || path.startsWith(top + "/");
     }
 
     /** Shows all changes of one znode. */

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server knows besides its configuration file.
+ * The settings that a server takes from its process, and not from its configuration file.
  *
  * @param directory the working directory, in which relative paths begin
  * @param properties the system properties of the command line

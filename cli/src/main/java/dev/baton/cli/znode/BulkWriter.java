@@ -65,7 +65,7 @@ public final class BulkWriter {
     private static int sizeOf(OpRequest request) {
         WireWriter out = new WireWriter();
         request.writeTo(out);
-        return out.toByteArray().length;
+        return out.size();
     }
 
     private static CreateOptions optionsOf(CreateRequest create) {

@@ -35,11 +35,6 @@ public final class ExportFile {
 
     private ExportFile() {}
 
-    /** Returns whether a path is another one or lies below it. */
-    static boolean isWithin(String path, String root) {
-        return root.equals(ZnodePath.ROOT) || path.equals(root) || path.startsWith(root + "/");
-    }
-
     /** Prints an export. It leaves out ephemeral znodes, which belong to sessions, and those of the server. */
     public static final class Writer {
         private final BatonCommand baton;
@@ -65,7 +60,7 @@ public final class ExportFile {
         public void add(ZnodeState node) throws IOException {
             if (ZnodeLifetime.of(node.owner()) == ZnodeLifetime.EPHEMERAL) {
                 ephemerals++;
-            } else if (hasChroot || !isWithin(node.path(), "/zookeeper")) {
+            } else if (hasChroot || !ZnodePath.isWithin(node.path(), "/zookeeper")) {
                 exported++;
                 print(objectOf(node));
             }
@@ -183,7 +178,7 @@ public final class ExportFile {
             if (root == null) {
                 root = path;
             }
-            if (!isWithin(path, root)) {
+            if (!ZnodePath.isWithin(path, root)) {
                 throw new IllegalArgumentException(path + " is not below the first znode, " + root);
             }
             if (target == null || path.equals(root)) {

@@ -47,14 +47,14 @@ class SourcesTest {
     /** A change that removes code lowers the limit. A higher limit needs a reason in the commit message. */
     @ParameterizedTest
     @CsvSource({
-        "wire, 3117",
+        "wire, 3122",
         "client-core, 15026",
         "recipes, 26107",
         "client-bindings, 503",
         "spring-starter, 7376",
         "server-core, 26002",
         "reference-server, 28145",
-        "cli, 9777",
+        "cli, 9769",
         "testing, 6729",
         "simulation, 16422",
         "benchmarks, 6914"

@@ -7,6 +7,7 @@ import dev.baton.conformance.harness.ClientUnderTest;
 import dev.baton.conformance.harness.EnsembleUnderTest;
 import dev.baton.conformance.harness.ServerUnderTest;
 import dev.baton.conformance.storage.TreeImage;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -33,6 +34,13 @@ final class EnsembleChecks {
         assertThat(ensemble.leader().orElseThrow()).isLessThan(3);
         writeThroughAll(ensemble, "second");
         equalTrees(ensemble);
+    }
+
+    /** Returns how often each member has looked for a leader. */
+    static List<String> electionCounts(EnsembleUnderTest ensemble) {
+        return ensemble.running().stream()
+                .map(member -> member.monitored("zk_looking_count"))
+                .toList();
     }
 
     /** The others can elect a leader before the last member has started. With equal histories, it wins the next time. */

@@ -90,7 +90,7 @@ class SeveralNetworksIT {
     void clientsNoticeNothingWhenANetworkFails() {
         try (EnsembleUnderTest ensemble = ensemble(List.of(BATON, BATON, BATON), TICK)) {
             ensemble.start();
-            List<String> elections = elections(ensemble);
+            List<String> elections = EnsembleChecks.electionCounts(ensemble);
             List<Ledger> ledgers = new ArrayList<>();
             try {
                 for (int id = 1; id <= ensemble.size(); id++) {
@@ -111,7 +111,7 @@ class SeveralNetworksIT {
             } finally {
                 ledgers.forEach(Ledger::close);
             }
-            assertThat(elections(ensemble)).isEqualTo(elections);
+            assertThat(EnsembleChecks.electionCounts(ensemble)).isEqualTo(elections);
             assertThat(ensemble.running()).allMatch(member -> member.log().contains("connection moved"));
 
             // The election connections are in a working network, too.
@@ -131,12 +131,6 @@ class SeveralNetworksIT {
         LOG.warn("network {} failed in {} longestWriteGaps={}", network, ensemble, waits);
         ensemble.networks().repair(network);
         return waits.stream().max(Duration::compareTo).orElseThrow();
-    }
-
-    private static List<String> elections(EnsembleUnderTest ensemble) {
-        return ensemble.running().stream()
-                .map(member -> member.monitored("zk_looking_count"))
-                .toList();
     }
 
     static Stream<List<Part>> mixed() {

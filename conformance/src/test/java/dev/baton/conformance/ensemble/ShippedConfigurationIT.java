@@ -92,7 +92,7 @@ class ShippedConfigurationIT {
     @Test
     @Timeout(3_600)
     void fullLoadCausesNoElection() throws InterruptedException {
-        List<String> before = elections();
+        List<String> before = EnsembleChecks.electionCounts(ensemble);
         List<BatonClient> clients = new ArrayList<>();
         Load load = new Load();
         try {
@@ -112,16 +112,13 @@ class ShippedConfigurationIT {
         } finally {
             clients.forEach(BatonClient::close);
         }
-        LOG.warn("full load seconds={} writes={} elections={}", LOAD.toSeconds(), load.writes, elections());
+        LOG.warn(
+                "full load seconds={} writes={} elections={}",
+                LOAD.toSeconds(),
+                load.writes,
+                EnsembleChecks.electionCounts(ensemble));
         assertThat(load.writes).hasValueGreaterThan(10 * REQUESTS_PER_CLIENT);
-        assertThat(elections()).isEqualTo(before);
-    }
-
-    /** Returns how often each member has looked for a leader. */
-    private static List<String> elections() {
-        return ensemble.running().stream()
-                .map(member -> member.monitored("zk_looking_count"))
-                .toList();
+        assertThat(EnsembleChecks.electionCounts(ensemble)).isEqualTo(before);
     }
 
     /** Sends the next request as soon as one has its reply, until a request fails. */

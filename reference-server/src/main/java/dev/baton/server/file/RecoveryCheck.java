@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server would find in its directories at its next start.
+ * The result of a recovery that changes no file. The server would start with this state.
  *
  * @param refusedSnapshots snapshots that look complete, but which the server cannot use
  */

@@ -73,6 +73,11 @@ public final class ZnodePath {
         return parent.equals(ROOT) ? ROOT + name : parent + "/" + name;
     }
 
+    /** Returns whether a path is the root of a subtree or lies below it. */
+    public static boolean isWithin(String path, String root) {
+        return root.equals(ROOT) || path.equals(root) || path.startsWith(root + "/");
+    }
+
     private static @Nullable String segmentDefect(String path, int from, int to) {
         int length = to - from;
         if (length == 0) {

@@ -65,6 +65,14 @@ class ZnodePathTest {
     }
 
     @Test
+    void aSubtreeEndsAtTheBorderOfAName() {
+        assertThat(ZnodePath.isWithin("/a", "/a")).isTrue();
+        assertThat(ZnodePath.isWithin("/a/b", "/a")).isTrue();
+        assertThat(ZnodePath.isWithin("/a", "/")).isTrue();
+        assertThat(ZnodePath.isWithin("/ab", "/a")).isFalse();
+    }
+
+    @Test
     void joins() {
         assertThat(ZnodePath.child("/", "a")).isEqualTo("/a");
         assertThat(ZnodePath.child("/a", "b")).isEqualTo("/a/b");
