@@ -1,7 +1,7 @@
 # An ensemble of three members on this machine. Clients connect to localhost:2181,localhost:2182,localhost:2183.
 # The console of member 1 is at http://localhost:8080/.
 #
-#   mvn -q -B -ntp -DskipTests -pl cli -am package
+#   mvn -q -B -ntp -DskipTests -pl tools/cli -am package
 #   docker compose up --build --detach --wait
 name: baton
 

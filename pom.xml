@@ -27,11 +27,11 @@
     <module>reference-server</module>
     <module>recipes</module>
     <module>testing</module>
-    <module>cli</module>
-    <module>conformance</module>
+    <module>tools/cli</module>
+    <module>verification/conformance</module>
     <module>testing/containers</module>
-    <module>benchmarks</module>
-    <module>simulation</module>
+    <module>verification/benchmarks</module>
+    <module>verification/simulation</module>
     <module>spring-starter/boot</module>
     <module>spring-starter/starter</module>
     <module>spring-starter/starter-boot3</module>
@@ -48,7 +48,7 @@
     <module>samples/stale-pong</module>
     <module>samples/recipes</module>
     <module>samples/testing</module>
-    <module>distribution</module>
+    <module>tools/distribution</module>
   </modules>
 
   <properties>
@@ -450,7 +450,7 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
-              <logback.configurationFile>${maven.multiModuleProjectDirectory}/config/logback-test.xml</logback.configurationFile>
+              <logback.configurationFile>${maven.multiModuleProjectDirectory}/verification/config/logback-test.xml</logback.configurationFile>
               <baton.test.console>WARN</baton.test.console>
             </systemPropertyVariables>
           </configuration>
@@ -465,7 +465,7 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
-              <logback.configurationFile>${maven.multiModuleProjectDirectory}/config/logback-test.xml</logback.configurationFile>
+              <logback.configurationFile>${maven.multiModuleProjectDirectory}/verification/config/logback-test.xml</logback.configurationFile>
               <baton.test.console>WARN</baton.test.console>
             </systemPropertyVariables>
           </configuration>
@@ -578,7 +578,7 @@
               <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                 <!-- Logging of the runnable jars, by a class of the server; the library jars carry no configuration. -->
                 <resource>META-INF/services/ch.qos.logback.classic.spi.Configurator</resource>
-                <file>${maven.multiModuleProjectDirectory}/config/services/ch.qos.logback.classic.spi.Configurator</file>
+                <file>${maven.multiModuleProjectDirectory}/verification/config/services/ch.qos.logback.classic.spi.Configurator</file>
               </transformer>
               <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                 <resource>META-INF/io.netty.versions.properties</resource>

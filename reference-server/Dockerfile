@@ -1,7 +1,7 @@
 # Builds an image of the server. Its directories, variables, user and scripts are those of the official ZooKeeper image,
 # so that existing manifests work with it.
 #
-#   mvn -q -B -ntp -DskipTests -pl cli -am package
+#   mvn -q -B -ntp -DskipTests -pl tools/cli -am package
 #   docker build -t baton:0.1.0-SNAPSHOT -f reference-server/Dockerfile .
 #
 # The base image needs a shell and glibc. If the image JDK has no jlink, the base image needs Java 17 or later, too.
@@ -23,7 +23,7 @@ COPY --from=java /java /
 ENV PATH=${PATH}:/opt/java/bin:/apache-zookeeper-baton/bin
 COPY reference-server/image /apache-zookeeper-baton
 # The jar can name libraries beside it. Then they are in target/lib. Images for tests have no command line.
-COPY reference-server/target/baton-server.jar reference-server/target/li[b] cli/bi[n] cli/target/baton.ja[r] /app/
+COPY reference-server/target/baton-server.jar reference-server/target/li[b] tools/cli/bi[n] tools/cli/target/baton.ja[r] /app/
 RUN sh /apache-zookeeper-baton/assemble.sh
 
 FROM ${BASE}

@@ -47,8 +47,8 @@ class TrapTableTest {
     }
 
     private static String sourceOf(String className) throws IOException {
-        for (String module :
-                List.of("client-core", "client-bindings", "conformance", "recipes", "spring-starter/boot")) {
+        for (String module : List.of(
+                "client-core", "client-bindings", "verification/conformance", "recipes", "spring-starter/boot")) {
             Path tests = REPOSITORY.resolve(module).resolve("src/test/java");
             try (Stream<Path> files = Files.walk(tests)) {
                 for (Path file :

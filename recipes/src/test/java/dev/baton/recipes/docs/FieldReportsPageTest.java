@@ -36,7 +36,8 @@ class FieldReportsPageTest {
             "ZK",
             "2184 3059 3100 3652 3706 4309 4367 4504 4708 4736 5059");
 
-    private static final List<String> MODULES = List.of("samples/recipes", "recipes", "conformance", "client-core");
+    private static final List<String> MODULES =
+            List.of("samples/recipes", "recipes", "verification/conformance", "client-core");
 
     @Test
     void everyReportHasTestsThatExist() throws IOException {

@@ -67,7 +67,7 @@ class BatonServerMainTest {
     /** The JVM ends with 3 when it has no memory left, and must start again. */
     @Test
     void systemdStartsTheServerAgainExceptForWrongConfigurationOrData() throws IOException {
-        assertThat(Path.of("../distribution/src/files/systemd/baton.service"))
+        assertThat(Path.of("../tools/distribution/src/files/systemd/baton.service"))
                 .content()
                 .contains("\nRestart=always\n", "\nRestartPreventExitStatus=2 4\n");
     }

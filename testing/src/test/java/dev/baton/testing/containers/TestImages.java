@@ -25,7 +25,7 @@ public final class TestImages {
             "/commons-io/");
     private static final String TAG = "test-" + ProcessHandle.current().pid();
     private static final Path SERVER_MODULE = serverModule();
-    private static final Path COMMAND_LINE_MODULE = SERVER_MODULE.resolveSibling("cli");
+    private static final Path COMMAND_LINE_MODULE = SERVER_MODULE.resolveSibling("tools/cli");
 
     private TestImages() {}
 
@@ -51,8 +51,8 @@ public final class TestImages {
                         .withFileFromPath("reference-server/image", SERVER_MODULE.resolve("image"))
                         .withFileFromPath(
                                 "reference-server/target/baton-server.jar", runnable(SERVER_MODULE, "baton-server.jar"))
-                        .withFileFromPath("cli/bin", COMMAND_LINE_MODULE.resolve("bin"))
-                        .withFileFromPath("cli/target/baton.jar", runnable(COMMAND_LINE_MODULE, "baton.jar")),
+                        .withFileFromPath("tools/cli/bin", COMMAND_LINE_MODULE.resolve("bin"))
+                        .withFileFromPath("tools/cli/target/baton.jar", runnable(COMMAND_LINE_MODULE, "baton.jar")),
                 WithBash.IMAGE);
     }
 

@@ -80,7 +80,7 @@ class MonitoringFilesTest {
     /** The other port for HTTP executes commands. */
     @Test
     void theManifestsOpenOnlyThePortForMetrics() throws IOException {
-        Path manifests = Path.of("../distribution/src/files/kubernetes");
+        Path manifests = Path.of("../tools/distribution/src/files/kubernetes");
         String text = Files.readString(manifests.resolve("members.yaml"))
                 + Files.readString(manifests.resolve("services.yaml"));
         assertThat(found(text, "(?:containerPort|port): (\\d+)"))

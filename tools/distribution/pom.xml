@@ -1,0 +1,120 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>dev.baton</groupId>
+    <artifactId>baton-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>baton-distribution</artifactId>
+
+  <name>Baton Distribution</name>
+  <description>The archive for operators: server, command line, units, manifests and runbook</description>
+
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <baton.module.name>dev.baton.distribution</baton.module.name>
+  </properties>
+
+  <dependencies>
+    <!-- Only for the order of the build: the archive takes the runnable jars of these modules. -->
+    <dependency>
+      <groupId>dev.baton</groupId>
+      <artifactId>baton-server</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.baton</groupId>
+      <artifactId>baton-cli</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <!-- The module has only the archive and its test. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <skipIfEmpty>true</skipIfEmpty>
+        </configuration>
+      </plugin>
+      <!-- The archive has the pages, but not the sources. So each link that leaves docs becomes a text with the path. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <executions>
+          <execution>
+            <id>pages</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete dir="${project.basedir}/target/docs"/>
+                <copy todir="${project.basedir}/target/docs">
+                  <fileset dir="${project.basedir}/../../docs"/>
+                </copy>
+                <replaceregexp match="\[([^\]]+)\]\(\.\./([^)#]+)[^)]*\)" replace="\1 (`\2` in the sources)"
+                               flags="g" encoding="UTF-8">
+                  <fileset dir="${project.basedir}/target/docs" includes="*.md"/>
+                </replaceregexp>
+                <replaceregexp match="\[([^\]]+)\]\(\.\./\.\./([^)#]+)[^)]*\)" replace="\1 (`\2` in the sources)"
+                               flags="g" encoding="UTF-8">
+                  <fileset dir="${project.basedir}/target/docs" includes="*/*.md"/>
+                </replaceregexp>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-assembly-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <id>archive</id>
+            <phase>package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <finalName>baton-${project.version}</finalName>
+              <outputDirectory>${project.basedir}/target</outputDirectory>
+              <appendAssemblyId>false</appendAssemblyId>
+              <descriptors>
+                <descriptor>src/assembly/archive.xml</descriptor>
+              </descriptors>
+              <tarLongFileMode>posix</tarLongFileMode>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,121 @@
+package dev.baton.conformance.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks rules that are visible only in the source text, in each module of the repository. */
+class SourcesTest {
+    private static final Path ROOT = Repository.ROOT;
+    private static final int FILE_LINES_MAX = 900;
+
+    @Test
+    void testsDoNotSleep() throws IOException {
+        Pattern sleep =
+                Pattern.compile("\\bThread\\s*\\.\\s*sleep\\s*\\(|TimeUnit\\.[A-Z]+\\.sleep\\(|\\bparkNanos\\(");
+        assertThat(linesOf("src/test/java", sleep)).isEmpty();
+    }
+
+    @Test
+    void testsAreNotSwitchedOff() throws IOException {
+        assertThat(linesOf("src/test/java", Pattern.compile("^\\s*@Disabled\\b")))
+                .isEmpty();
+    }
+
+    @Test
+    void filesAreOfReadableSize() throws IOException {
+        List<String> tooLong = new ArrayList<>();
+        for (Path file : sources("src")) {
+            int lines = Files.readAllLines(file).size();
+            if (lines > FILE_LINES_MAX) {
+                tooLong.add(ROOT.relativize(file) + ": " + lines + " lines");
+            }
+        }
+        assertThat(tooLong).isEmpty();
+    }
+
+    /** A change that removes code lowers the limit. A higher limit needs a reason in the commit message. */
+    @ParameterizedTest
+    @CsvSource({
+        "wire, 3122",
+        "client-core, 15026",
+        "recipes, 26107",
+        "client-bindings, 503",
+        "spring-starter, 7376",
+        "server-core, 26002",
+        "reference-server, 28145",
+        "tools/cli, 9769",
+        "testing, 6729",
+        "verification/simulation, 16426",
+        "verification/benchmarks, 6914"
+    })
+    void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {
+        int lines = 0;
+        for (Path file : sources("src/main/java")) {
+            if (file.startsWith(ROOT.resolve(module))) {
+                lines += Files.readAllLines(file).size();
+            }
+        }
+        assertThat(lines).as("main lines of " + module).isBetween(1, linesMax);
+    }
+
+    @Test
+    void noTwoTypesOfAModuleHaveTheSameName() throws IOException {
+        Map<String, Path> seen = new HashMap<>();
+        List<String> twice = new ArrayList<>();
+        for (Path file : sources("src")) {
+            String path = ROOT.relativize(file).toString();
+            String name = path.substring(0, path.indexOf("/src/")) + ": " + file.getFileName();
+            Path other = name.endsWith("-info.java") ? null : seen.put(name, file);
+            if (other != null) {
+                twice.add(ROOT.relativize(other) + " and " + path);
+            }
+        }
+        assertThat(twice).isEmpty();
+    }
+
+    @Test
+    void mainCodeSwallowsNothing() throws IOException {
+        Pattern empty = Pattern.compile("catch\\s*\\([^)]*\\)\\s*\\{\\s*}");
+        assertThat(linesOf("src/main/java", empty)).isEmpty();
+    }
+
+    @Test
+    void theRulesBite() {
+        assertThat("        Thread.sleep(5);").containsPattern("\\bThread\\s*\\.\\s*sleep\\s*\\(");
+        assertThat("} catch (IOException e) {}").containsPattern("catch\\s*\\([^)]*\\)\\s*\\{\\s*}");
+    }
+
+    private static List<String> linesOf(String folder, Pattern pattern) throws IOException {
+        List<String> found = new ArrayList<>();
+        for (Path file : sources(folder)) {
+            if (file.endsWith("SourcesTest.java")) {
+                continue;
+            }
+            List<String> lines = Files.readAllLines(file);
+            for (int i = 0; i < lines.size(); i++) {
+                if (pattern.matcher(lines.get(i)).find()) {
+                    found.add(ROOT.relativize(file) + ":" + (i + 1) + ": "
+                            + lines.get(i).trim());
+                }
+            }
+        }
+        return found;
+    }
+
+    private static List<Path> sources(String folder) throws IOException {
+        return Repository.files(".java").stream()
+                .filter(path -> ROOT.relativize(path).toString().contains(folder + "/"))
+                .toList();
+    }
+}

@@ -1,0 +1,44 @@
+package dev.baton.simulation.run;
+
+import dev.baton.simulation.context.ViolationError;
+import dev.baton.simulation.fault.Fault;
+import java.util.List;
+
+/** The error of a failed run. It says where the run failed and how to repeat it. */
+public final class SimulationFailedError extends AssertionError {
+    private static final long serialVersionUID = 1L;
+    private static final double NANOS_PER_MILLI = 1e6;
+
+    private final long seed;
+    private final transient List<Fault> faults;
+    private final String rule;
+
+    SimulationFailedError(long seed, long step, long nanos, List<Fault> faults, Throwable cause) {
+        super(String.format("seed %d, step %d, at %.3f ms: %s", seed, step, nanos / NANOS_PER_MILLI, cause), cause);
+        this.seed = seed;
+        this.faults = List.copyOf(faults);
+        this.rule = cause instanceof ViolationError violation
+                ? violation.rule()
+                : cause.getClass().getSimpleName();
+    }
+
+    public long seed() {
+        return seed;
+    }
+
+    /** Returns the broken rule, or the name of the exception that the simulated code threw. */
+    public String rule() {
+        return rule;
+    }
+
+    /** Returns the schedule of faults. */
+    public List<Fault> faults() {
+        return faults;
+    }
+
+    /** Returns the command that repeats the run. */
+    public String replay() {
+        return "java -jar verification/simulation/target/baton-simulation.jar --seed " + seed + " --faults "
+                + Fault.format(faults);
+    }
+}
