@@ -36,9 +36,10 @@ class DiskTrafficIT {
                 RawConnection connection = RawConnection.session(server)) {
             assumeTrue(writtenBytes(server) > 0, "needs a file system with a disk");
 
+            // Linux counts the page of the file's inode again each time that another process has synced the disk.
             assertThat(bytesPerWrite(server, connection, 500, 1))
-                    .as("single writes: the record, its zeros, and one page for the sync")
-                    .isBetween(RECORD_BYTES, 4 * RECORD_BYTES + PAGE_BYTES);
+                    .as("single writes: the record, the zeros of the next file, and two pages for the sync")
+                    .isBetween(RECORD_BYTES, 5 * RECORD_BYTES + 2 * PAGE_BYTES);
             assertThat(bytesPerWrite(server, connection, 20_000, 200))
                     .as("writes that share syncs: the record, and no zeros")
                     .isBetween(RECORD_BYTES, RECORD_BYTES * 4 / 3);
