@@ -4,22 +4,22 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <groupId>dev.baton</groupId>
+  <parent>
+    <groupId>dev.baton</groupId>
+    <artifactId>baton-release-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>tools/release/pom.xml</relativePath>
+  </parent>
+
   <artifactId>baton-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Baton</name>
   <description>A coordination SDK and reference server that speak the ZooKeeper protocol</description>
-  <licenses>
-    <license>
-      <name>Apache-2.0</name>
-      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
-    </license>
-  </licenses>
 
   <!-- What the longest tests wait for comes first; four modules are built at a time. -->
   <modules>
+    <module>tools/release</module>
     <module>bom</module>
     <module>wire</module>
     <module>client-core</module>
@@ -35,6 +35,8 @@
     <module>spring-starter/boot</module>
     <module>spring-starter/starter</module>
     <module>spring-starter/starter-boot3</module>
+    <module>samples/quickstart</module>
+    <module>verification/release</module>
     <module>spring-starter/versions</module>
     <module>spring-starter/versions/server</module>
     <module>spring-starter/versions/boot-3.5</module>
@@ -44,7 +46,6 @@
     <module>spring-starter/interop</module>
     <module>samples/shop-test</module>
     <module>client-bindings</module>
-    <module>samples/quickstart</module>
     <module>samples/stale-pong</module>
     <module>samples/recipes</module>
     <module>samples/testing</module>
@@ -52,10 +53,12 @@
   </modules>
 
   <properties>
-    <!-- A release sets this to its commit: -Dbaton.commit=$(git rev-parse HEAD) -->
+    <!-- A release sets this to its commit. -->
     <baton.commit>unknown</baton.commit>
-    <!-- A module that is not published sets this to true. -->
-    <maven.deploy.skip>false</maven.deploy.skip>
+    <!-- A module with public packages sets this to verify. Then japicmp compares it with the last release. -->
+    <baton.japicmp.phase>none</baton.japicmp.phase>
+    <!-- A published module that bundles libraries in a runnable jar sets this to false. Then its release has an SBOM. -->
+    <cyclonedx.skip>true</cyclonedx.skip>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
@@ -495,7 +498,6 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
           <executions>
             <execution>
               <id>build-rules</id>
@@ -520,7 +522,6 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
           <configuration>
             <lineEndings>UNIX</lineEndings>
             <java>
@@ -576,6 +577,10 @@
                 <file>${maven.multiModuleProjectDirectory}/LICENSE</file>
               </transformer>
               <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                <resource>META-INF/THIRD-PARTY</resource>
+                <file>${maven.multiModuleProjectDirectory}/THIRD-PARTY</file>
+              </transformer>
+              <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                 <!-- Logging of the runnable jars, by a class of the server; the library jars carry no configuration. -->
                 <resource>META-INF/services/ch.qos.logback.classic.spi.Configurator</resource>
                 <file>${maven.multiModuleProjectDirectory}/verification/config/services/ch.qos.logback.classic.spi.Configurator</file>
@@ -624,6 +629,119 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
+      </plugin>
+      <!-- The first section of CHANGELOG.md describes the next release, so the second one names the last release. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <executions>
+          <execution>
+            <id>last-release</id>
+            <phase>${baton.japicmp.phase}</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target>
+                <loadfile property="baton.last.release" srcFile="${maven.multiModuleProjectDirectory}/CHANGELOG.md"
+                          encoding="UTF-8">
+                  <filterchain>
+                    <containsregex pattern="^## (\S+).*" replace="\1"/>
+                    <headfilter skip="1" lines="1"/>
+                    <striplinebreaks/>
+                  </filterchain>
+                </loadfile>
+                <condition property="japicmp.skip" value="false" else="true">
+                  <isset property="baton.last.release"/>
+                </condition>
+                <condition property="baton.comparison" value="japicmp compares with ${baton.last.release}."
+                           else="CHANGELOG.md has no earlier release, so japicmp compares nothing.">
+                  <isset property="baton.last.release"/>
+                </condition>
+                <echo level="info" message="${baton.comparison}"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
+        <version>0.25.4</version>
+        <dependencies>
+          <!-- The plugin's own version does not run on JDK 25. -->
+          <dependency>
+            <groupId>org.apache.groovy</groupId>
+            <artifactId>groovy-jsr223</artifactId>
+            <version>4.0.30</version>
+          </dependency>
+        </dependencies>
+        <executions>
+          <execution>
+            <id>api</id>
+            <phase>${baton.japicmp.phase}</phase>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <dependency>
+                  <groupId>${project.groupId}</groupId>
+                  <artifactId>${project.artifactId}</artifactId>
+                  <version>${baton.last.release}</version>
+                </dependency>
+              </oldVersion>
+              <skipHtmlReport>true</skipHtmlReport>
+              <skipXmlReport>true</skipXmlReport>
+              <parameter>
+                <postAnalysisScript>${maven.multiModuleProjectDirectory}/tools/release/breaks.groovy</postAnalysisScript>
+                <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
+                <onlyModified>true</onlyModified>
+                <!-- BatonClient inherits its blocking methods from hidden classes, and has synthetic ones for them. -->
+                <includeSynthetic>true</includeSynthetic>
+                <!-- The public packages, without their subpackages. docs/reference/versions.md has the same list. -->
+                <includeExclusively>true</includeExclusively>
+                <includes>
+                  <include>dev.baton.data</include>
+                  <include>dev.baton.wire.io</include>
+                  <include>dev.baton.client</include>
+                  <include>dev.baton.client.cache</include>
+                  <include>dev.baton.client.error</include>
+                  <include>dev.baton.client.event</include>
+                  <include>dev.baton.client.stream</include>
+                  <include>dev.baton.recipes</include>
+                  <include>dev.baton.recipes.atomic</include>
+                  <include>dev.baton.recipes.barrier</include>
+                  <include>dev.baton.recipes.config</include>
+                  <include>dev.baton.recipes.discovery</include>
+                  <include>dev.baton.recipes.group</include>
+                  <include>dev.baton.recipes.leader</include>
+                  <include>dev.baton.recipes.lock</include>
+                  <include>dev.baton.recipes.node</include>
+                  <include>dev.baton.recipes.queue</include>
+                  <include>dev.baton.recipes.scheduler</include>
+                  <include>dev.baton.bindings.json</include>
+                  <include>dev.baton.bindings.metrics</include>
+                  <include>dev.baton.server</include>
+                  <include>dev.baton.server.ensemble</include>
+                  <include>dev.baton.server.options</include>
+                  <include>dev.baton.testing</include>
+                  <include>dev.baton.testing.containers</include>
+                  <include>dev.baton.testing.history</include>
+                  <include>dev.baton.spring.annotation</include>
+                  <include>dev.baton.spring.autoconfigure</include>
+                  <include>dev.baton.spring.discovery</include>
+                  <include>dev.baton.spring.embedded</include>
+                  <include>dev.baton.spring.lock</include>
+                  <include>dev.baton.spring.shedlock</include>
+                  <include>dev.baton.spring.testcontainers</include>
+                </includes>
+              </parameter>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
@@ -689,6 +807,137 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- Adds Javadoc and SBOMs to the published jars. tools/release/pom.xml has the rest of this profile. -->
+    <profile>
+      <id>release</id>
+      <properties>
+        <!-- A release has no jars of tests. So the steps below, which would ask for these jars, have no phase. -->
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- The sources must exist before the phase verify, which signs them. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <phase>package</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <skip>${maven.deploy.skip}</skip>
+                  <!-- The public packages, and the entry points of modules without such packages. -->
+                  <legacyMode>true</legacyMode>
+                  <sourceFileIncludes>
+                    <include>dev/baton/data/*.java</include>
+                    <include>dev/baton/wire/io/*.java</include>
+                    <include>dev/baton/client/*.java</include>
+                    <include>dev/baton/client/cache/*.java</include>
+                    <include>dev/baton/client/error/*.java</include>
+                    <include>dev/baton/client/event/*.java</include>
+                    <include>dev/baton/client/stream/*.java</include>
+                    <include>dev/baton/recipes/**/*.java</include>
+                    <include>dev/baton/bindings/**/*.java</include>
+                    <include>dev/baton/server/*.java</include>
+                    <include>dev/baton/server/ensemble/*.java</include>
+                    <include>dev/baton/server/options/*.java</include>
+                    <include>dev/baton/testing/**/*.java</include>
+                    <include>dev/baton/spring/**/*.java</include>
+                    <include>dev/baton/cli/main/*.java</include>
+                    <include>dev/baton/samples/**/*.java</include>
+                  </sourceFileIncludes>
+                  <sourceFileExcludes>
+                    <exclude>**/internal/**</exclude>
+                  </sourceFileExcludes>
+                  <!-- Javadoc finds the other classes of the module in its jar. -->
+                  <additionalDependencies>
+                    <additionalDependency>
+                      <groupId>${project.groupId}</groupId>
+                      <artifactId>${project.artifactId}</artifactId>
+                      <version>${project.version}</version>
+                    </additionalDependency>
+                  </additionalDependencies>
+                  <doclint>none</doclint>
+                  <quiet>true</quiet>
+                  <use>false</use>
+                  <detectOfflineLinks>false</detectOfflineLinks>
+                  <additionalJOptions>-J-XX:TieredStopAtLevel=1,-J-XX:+UseSerialGC</additionalJOptions>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <id>sbom</id>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- No published POM needs this one. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <inherited>false</inherited>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
           </plugin>
         </plugins>
       </build>

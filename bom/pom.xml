@@ -4,20 +4,19 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- This file has no parent, because its import must not set the versions of Netty, JUnit and other libraries. -->
-  <groupId>dev.baton</groupId>
+  <!-- The root project is not the parent, because an import must not set the versions of Netty, JUnit and other libraries. -->
+  <parent>
+    <groupId>dev.baton</groupId>
+    <artifactId>baton-release-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../tools/release/pom.xml</relativePath>
+  </parent>
+
   <artifactId>baton-bom</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Baton BOM</name>
   <description>Versions of the published Baton artifacts</description>
-  <licenses>
-    <license>
-      <name>Apache-2.0</name>
-      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
-    </license>
-  </licenses>
 
   <dependencyManagement>
     <dependencies>
@@ -77,11 +76,15 @@
   <build>
     <pluginManagement>
       <plugins>
-        <!-- This entry lets "spotless:apply" run on all modules. There is nothing to format here. -->
+        <!-- The published POM keeps the list above. -->
         <plugin>
-          <groupId>com.diffplug.spotless</groupId>
-          <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>flatten-maven-plugin</artifactId>
+          <configuration>
+            <pomElements>
+              <dependencyManagement>resolve</dependencyManagement>
+            </pomElements>
+          </configuration>
         </plugin>
       </plugins>
     </pluginManagement>

@@ -17,6 +17,7 @@
 
   <properties>
     <baton.module.name>dev.baton.bindings</baton.module.name>
+    <baton.japicmp.phase>verify</baton.japicmp.phase>
   </properties>
 
   <dependencies>

@@ -17,6 +17,8 @@
 
   <properties>
     <baton.module.name>dev.baton.server</baton.module.name>
+    <baton.japicmp.phase>verify</baton.japicmp.phase>
+    <cyclonedx.skip>false</cyclonedx.skip>
   </properties>
 
   <dependencies>
@@ -146,6 +148,13 @@
         <directory>src/main/resources</directory>
         <includes>
           <include>**/console/**</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
         </includes>
       </resource>
     </resources>

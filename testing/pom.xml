@@ -17,6 +17,7 @@
 
   <properties>
     <baton.module.name>dev.baton.testing</baton.module.name>
+    <baton.japicmp.phase>verify</baton.japicmp.phase>
   </properties>
 
   <dependencies>

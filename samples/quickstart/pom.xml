@@ -14,11 +14,11 @@
   <artifactId>baton-quickstart</artifactId>
 
   <name>Baton Quickstart</name>
-  <description>The first five minutes as one runnable program; not published</description>
+  <description>The first five minutes as one runnable program</description>
 
   <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
     <baton.module.name>dev.baton.samples.quickstart</baton.module.name>
+    <cyclonedx.skip>false</cyclonedx.skip>
   </properties>
 
   <dependencies>
@@ -89,4 +89,29 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- A release publishes the runnable jar, so that users can start it without a checkout. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-shade-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>runnable-jar</id>
+                <configuration>
+                  <outputFile combine.self="override"/>
+                  <shadedArtifactAttached>true</shadedArtifactAttached>
+                  <shadedClassifierName>all</shadedClassifierName>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -18,6 +18,7 @@
 
   <properties>
     <baton.module.name>dev.baton.spring</baton.module.name>
+    <baton.japicmp.phase>verify</baton.japicmp.phase>
     <spring-cloud.version>5.0.2</spring-cloud.version>
   </properties>
 

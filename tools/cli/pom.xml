@@ -19,6 +19,7 @@
   <properties>
     <baton.module.name>dev.baton.cli</baton.module.name>
     <baton.test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</baton.test.jit>
+    <cyclonedx.skip>false</cyclonedx.skip>
   </properties>
 
   <dependencies>
@@ -88,6 +89,13 @@
       <resource>
         <directory>src/main/resources</directory>
         <filtering>true</filtering>
+      </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
       </resource>
     </resources>
     <plugins>

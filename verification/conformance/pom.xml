@@ -153,11 +153,6 @@
               junit.jupiter.execution.parallel.config.fixed.max-pool-size = 8
             </configurationParameters>
           </properties>
-          <systemPropertyVariables>
-            <!-- ReadmeIT builds users' projects with these properties. -->
-            <baton.test.repository>${settings.localRepository}</baton.test.repository>
-            <baton.test.maven>${maven.home}</baton.test.maven>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>

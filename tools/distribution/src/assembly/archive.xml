@@ -36,15 +36,17 @@
       <directory>target/docs</directory>
       <outputDirectory>docs</outputDirectory>
     </fileSet>
-    <fileSet>
-      <directory>..</directory>
-      <outputDirectory>/</outputDirectory>
-      <includes>
-        <include>LICENSE</include>
-      </includes>
-    </fileSet>
   </fileSets>
   <files>
+    <file>
+      <source>../../LICENSE</source>
+    </file>
+    <file>
+      <source>../../THIRD-PARTY</source>
+    </file>
+    <file>
+      <source>../../CHANGELOG.md</source>
+    </file>
     <file>
       <source>../../reference-server/target/baton-server.jar</source>
       <outputDirectory>lib</outputDirectory>

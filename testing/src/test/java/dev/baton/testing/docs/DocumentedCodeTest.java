@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Compares each Java block of the page about tests with a file of this package, or of its counterpart for Spring. The
- * build compiles these files and, except for containers, runs them. {@code ReadmeIT} compiles the blocks themselves.
+ * build compiles these files and, except for containers, runs them. {@code ReleaseIT} compiles the blocks themselves.
  */
 class DocumentedCodeTest {
     private static final List<Path> SOURCES = List.of(

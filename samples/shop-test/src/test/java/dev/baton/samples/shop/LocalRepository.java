@@ -47,6 +47,9 @@ final class LocalRepository implements AutoCloseable {
                     Files.copy(pom, file(group, id, version, ".pom"));
                 }
                 copyOnce(checkout.resolve("pom.xml"), file(group, "baton-parent", version, ".pom"));
+                copyOnce(
+                        checkout.resolve("tools/release/pom.xml"),
+                        file(group, "baton-release-parent", version, ".pom"));
                 copyOnce(checkout.resolve("bom/pom.xml"), file(group, "baton-bom", version, ".pom"));
             }
         }

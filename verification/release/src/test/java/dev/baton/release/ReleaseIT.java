@@ -1,0 +1,403 @@
+package dev.baton.release;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.baton.testing.EmbeddedBaton;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.apache.zookeeper.server.ServerCnxnFactory;
+import org.apache.zookeeper.server.ZooKeeperServer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Releases the next version into an empty file repository with {@code .ci/release}, and uses it as a stranger does. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "not run: .ci/release needs the tools of Linux")
+class ReleaseIT {
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+    private static final String ADDRESS = "https://example.org/owner/baton";
+    private static final String GPG = "gpg --batch --pinentry-mode loopback --passphrase secret --s2k-count 65536 ";
+
+    @TempDir
+    private static Path folder;
+
+    private static Workspace workspace;
+    private static Path release;
+    private static UserProjects projects;
+
+    /** The versions in the changelog: the next release, then the earlier ones. */
+    private static List<String> versions;
+
+    private static String version;
+    private static String stageOutput;
+
+    @BeforeAll
+    static void stage() throws Exception {
+        versions = find(Files.readString(ROOT.resolve("CHANGELOG.md")), "(?m)^## (\\S+)");
+        version = versions.get(0);
+        release = folder.resolve("release");
+        projects = new UserProjects(release.resolve("source"));
+        workspace = new Workspace(folder, release.resolve("repository"));
+        assumeInstalled("gpg");
+
+        workspace.set("GNUPGHOME", folder.resolve("keys").toString());
+        String makeKey = """
+                mkdir -m 700 keys
+                trap 'gpgconf --kill all' EXIT
+                %1$s --quick-generate-key 'Test <test@example.org>' ed25519 sign never
+                %1$s --armor --output private.asc --export-secret-keys
+                %1$s --output public.gpg --export
+                """;
+        workspace.run(folder, makeKey.formatted(GPG)).success();
+        workspace.set("MAVEN_GPG_KEY", Files.readString(folder.resolve("private.asc")));
+        workspace.set("MAVEN_GPG_PASSPHRASE", "secret");
+        workspace.set("BATON_RELEASE_DIR", release.toString());
+        stageOutput = script("stage v" + version + " -Dbaton.repository.url=" + ADDRESS)
+                .success();
+    }
+
+    @AfterAll
+    static void removeLinks() throws IOException {
+        if (workspace != null) {
+            workspace.close();
+        }
+    }
+
+    @Test
+    void theRepositoryHasTheArtifactsOfTheBomAndThePrograms() throws IOException {
+        List<String> expected = new ArrayList<>(find(Files.readString(file("baton-bom", ".pom")), ">(baton-[\\w-]+)<"));
+        expected.addAll(List.of("baton-cli", "baton-quickstart"));
+        assertThat(artifacts()).hasSizeGreaterThan(10).containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(files(".jar")).noneMatch(jar -> jar.toString().endsWith("-tests.jar"));
+        assertThat(find(Files.readString(file("baton-bom", ".pom")), "<groupId>(.*)</groupId>"))
+                .containsOnly("dev.baton");
+    }
+
+    @Test
+    void eachPomIsComplete() throws IOException {
+        for (String artifact : artifacts()) {
+            assertThat(file(artifact, ".pom"))
+                    .content()
+                    .contains("<name>Baton", "<description>", "<name>Apache-2.0</name>", "<tag>v" + version + "</tag>")
+                    .contains("\n  <url>" + ADDRESS + "</url>", "<connection>scm:git:" + ADDRESS + ".git</connection>")
+                    .containsPattern("<developer>\\s*<id>baton</id>\\s*<name>The Baton project</name>")
+                    .doesNotContain("<parent>", "SNAPSHOT", "${", "<scope>test</scope>", "<repositories>");
+        }
+    }
+
+    @Test
+    void eachJarHasSourcesAndEachPublicPackageHasJavadoc() throws IOException {
+        List<String> pages = new ArrayList<>();
+        for (String artifact : artifacts()) {
+            if (!artifact.equals("baton-bom")) {
+                assertThat(entries(file(artifact, ".jar"))).as(artifact).contains("META-INF/LICENSE");
+                assertThat(entries(file(artifact, "-sources.jar"))).anyMatch(name -> name.endsWith(".java"));
+                assertThat(entries(file(artifact, "-javadoc.jar"))).as(artifact).contains("index.html");
+                pages.addAll(entries(file(artifact, "-javadoc.jar")));
+            }
+        }
+        for (String name : PublicPackagesTest.promised()) {
+            assertThat(pages).contains(name.replace('.', '/') + "/package-summary.html");
+        }
+        assertThat(pages).noneMatch(page -> page.contains("/internal/"));
+    }
+
+    @Test
+    void eachFileHasAValidSignature() throws Exception {
+        String verify = "gpg --batch --no-autostart --no-default-keyring --keyring ./public.gpg --verify ";
+        List<Path> files = files(".jar", ".pom", ".json");
+        assertThat(files).hasSizeGreaterThan(40);
+        for (Path file : files) {
+            assertThat(workspace
+                            .run(folder, verify + "'%1$s.asc' '%1$s'".formatted(file))
+                            .success())
+                    .contains("test@example.org");
+        }
+        workspace
+                .run(folder, verify + "'%s.asc' '%s'".formatted(files.get(0), files.get(1)))
+                .failure();
+    }
+
+    @Test
+    void thirdPartyListsEachBundledLibraryAndIsInEachRunnableJar() throws IOException {
+        String thirdParty = Files.readString(ROOT.resolve("THIRD-PARTY"));
+        List<String> bundled = new ArrayList<>();
+        for (String artifact : List.of("baton-cli", "baton-server", "baton-quickstart")) {
+            JsonNode sbom = new ObjectMapper()
+                    .readTree(file(artifact, "-cyclonedx.json").toFile());
+            assertThat(sbom.at("/metadata/component/version").asText()).isEqualTo(version);
+            for (JsonNode library : sbom.get("components")) {
+                bundled.add(library.get("group").asText() + ":"
+                        + library.get("name").asText());
+            }
+        }
+        bundled.removeIf(library -> library.startsWith("dev.baton:"));
+        assertThat(find(thirdParty, "(?m)^  ([\\w.-]+:[\\w.-]+)$")).isNotEmpty().hasSameElementsAs(bundled);
+
+        for (Path jar : List.of(asset("baton.jar"), asset("baton-server.jar"), file("baton-quickstart", "-all.jar"))) {
+            try (ZipFile zip = new ZipFile(jar.toFile())) {
+                assertThat(zip.getInputStream(zip.getEntry("META-INF/THIRD-PARTY")))
+                        .hasBinaryContent(thirdParty.getBytes(UTF_8));
+            }
+        }
+    }
+
+    /** A script stands in for Docker here. The tests with containers build the Dockerfile itself. */
+    @Test
+    void theAssetsHaveChecksums() throws Exception {
+        workspace.addProgram("docker", """
+                for argument; do case $argument in type=oci,dest=*) echo "$@" >"${argument#*dest=}" ;; esac; done
+                test -f "$argument/reference-server/target/baton-server.jar" -a -f "$argument/tools/cli/target/baton.jar"
+                """);
+        script("image v" + version).success();
+        Files.delete(folder.resolve("bin/docker"));
+        assertThat(asset("baton-" + version + "-image.tar")).content().contains("--platform linux/amd64,linux/arm64");
+
+        String checked = workspace
+                .run(asset(""), "LC_ALL=C sha256sum --check SHA256SUMS")
+                .success();
+        assertThat(find(checked.replace(version, "V"), "(?m)^(.*): OK$"))
+                .containsExactlyInAnyOrder(
+                        "baton-V.tar.gz",
+                        "baton-V-image.tar",
+                        "baton.jar",
+                        "baton-server.jar",
+                        "baton-cli-V-cyclonedx.json",
+                        "baton-server-V-cyclonedx.json",
+                        "THIRD-PARTY");
+        assertThat(Files.readString(ROOT.resolve("CHANGELOG.md")))
+                .contains("## " + version + "\n" + Files.readString(release.resolve("notes.md")));
+    }
+
+    @Test
+    void theArchiveHasTheLicencesAndTheVersion() throws Exception {
+        Path unpacked = folder.resolve("archive");
+        workspace
+                .run(unpacked, "tar --strip-components 1 -xzf '" + asset("baton-" + version + ".tar.gz") + "'")
+                .success();
+        for (String name : List.of("LICENSE", "THIRD-PARTY", "CHANGELOG.md")) {
+            assertThat(unpacked.resolve(name)).hasSameBinaryContentAs(ROOT.resolve(name));
+        }
+        assertThat(unpacked.resolve("kubernetes/kustomization.yaml")).content().contains("newTag: " + version + "\n");
+        assertThat(workspace
+                        .run(unpacked, "java -jar lib/baton-server.jar --version")
+                        .success())
+                .contains(version)
+                .doesNotContain("SNAPSHOT");
+    }
+
+    @Test
+    void mavenBuildsTheExamples() throws Exception {
+        Path project = folder.resolve("maven");
+        int examples = projects.createForMaven(project);
+        assertThat(project.resolve("first-lock/pom.xml")).content().doesNotContain("SNAPSHOT");
+        workspace.set("TESTCONTAINERS_RYUK_DISABLED", "true"); // or it tries to pull an image for minutes
+        workspace.set("TESTCONTAINERS_PULL_TIMEOUT", "1"); // within a container, it needs another image
+
+        var data = Files.createDirectory(folder.resolve("zookeeper")).toFile();
+        ServerCnxnFactory apache = ServerCnxnFactory.createFactory(new InetSocketAddress("127.0.0.1", 0), 0);
+        try (EmbeddedBaton server = EmbeddedBaton.start()) {
+            apache.startup(new ZooKeeperServer(data, data, 2000));
+            String command = "mvn test -Dembedded=" + server.connectString()
+                    + " -Dzookeeper=127.0.0.1:" + apache.getLocalPort()
+                    + " -DforkCount=0" // The tests run in the process of Maven, which saves two starts of a JVM.
+                    + " -Dbaton.test.baseImage=no-such-image:1"; // No container can start, also with an engine.
+            assertThat(workspace.run(project, command).success())
+                    .contains("Tests run: 4, Failures: 0, Errors: 0, Skipped: 0")
+                    .contains("Tests run: " + (examples + 2) + ", Failures: 0, Errors: 0, Skipped: 2");
+        } finally {
+            apache.shutdown();
+        }
+        assertThat(project.resolve("write-tests/target/surefire-reports/TEST-SkippedTest.xml"))
+                .content()
+                .containsPattern("(?s)(<skipped message=\"no container can start: .*){2}");
+        assertThat(workspace.localRepository().resolve("dev/baton/baton-recipes/" + version + "/_remote.repositories"))
+                .content()
+                .contains(".jar>baton-release=");
+    }
+
+    @Test
+    void gradleBuildsTheExample() throws Exception {
+        assumeInstalled("gradle");
+        String installed = workspace.run(folder, "gradle --version").output();
+        assumeTrue(
+                find(installed, "(?m)^Gradle (\\d+)").stream().anyMatch(major -> Integer.parseInt(major) >= 8),
+                "not run: the test needs Gradle 8 or later");
+        Path project = folder.resolve("gradle");
+        projects.createForGradle(project, release.resolve("repository"));
+        try (EmbeddedBaton server = EmbeddedBaton.start()) {
+            String command = "gradle --no-daemon '-Dorg.gradle.jvmargs=" + Workspace.JVM_OPTIONS + "' -q run --args="
+                    + server.connectString();
+            assertThat(workspace.run(project, command).success())
+                    .containsPattern("I hold the lock\\. My fencing token is [1-9]");
+        }
+    }
+
+    @Test
+    void theReadmeStartsTheDemonstrationWithoutACheckout() throws Exception {
+        String command = "export JDK_JAVA_OPTIONS='" + Workspace.JVM_OPTIONS + "'\n" + projects.demonstration(version);
+        assertThat(workspace.run(folder.resolve("demonstration"), command).success())
+                .contains("sees the leader killed", "entries in the ledger   19 of 19");
+    }
+
+    @Test
+    void theBuildSaysWithWhatItCompares() {
+        assertThat(stageOutput)
+                .contains(
+                        versions.size() == 1
+                                ? "CHANGELOG.md has no earlier release, so japicmp compares nothing."
+                                : "japicmp compares with " + versions.get(1) + ".");
+    }
+
+    /** Renames a blocking method, which the client inherits from a hidden class. */
+    @Test
+    void aBreakFailsTheBuildUntilTheChangelogNamesIt() throws Exception {
+        Path next = folder.resolve("next");
+        String copy = "cp -a release/source next; find next -name pom.xml -exec sed -i "
+                + "'/<artifactId>baton-/ { n; s|>%s<|>99.0.0-SNAPSHOT<| }' {} +".formatted(version);
+        workspace.run(folder, copy).success();
+        try (Stream<Path> files = Files.list(next.resolve("client-core/src/main/java/dev/baton/client"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Files.writeString(file, Files.readString(file).replace("whoAmI(", "identities("));
+            }
+        }
+        String entry = "- `BatonClient.whoAmI` is now `identities`.\n";
+        String build = "mvn -T1 -pl client-core -am -Dmaven.test.skip -Dmaven.source.skip verify";
+
+        Files.writeString(next.resolve("CHANGELOG.md"), "## 99.0.0\n\n## " + version + "\n" + entry);
+        assertThat(workspace.run(next, build).failure())
+                .contains("japicmp compares with " + version + ".")
+                .contains("These changes break users of the last release: `BatonClient.whoAmI`. ");
+
+        Files.writeString(next.resolve("CHANGELOG.md"), "## 99.0.0\n" + entry + "## " + version + "\n");
+        assertThat(workspace.run(next, build).success()).contains("japicmp compares with " + version + ".");
+    }
+
+    @Test
+    void aReleaseStopsWithoutAnAddressOrAFittingTag() throws Exception {
+        String stage = "BATON_RELEASE_DIR='" + folder.resolve("stopped") + "' .ci/release stage ";
+        assertThat(workspace
+                        .run(ROOT, stage + "v" + version + " -Dbaton.repository.url=")
+                        .failure())
+                .contains("Set baton.repository.url in tools/release/pom.xml");
+        assertThat(workspace.run(ROOT, stage + "v99.0.0").failure()).contains("The tag needs '## 99.0.0'");
+        assertThat(workspace.run(ROOT, stage + "main").failure()).contains("'main' is no tag");
+        assertThat(folder.resolve("stopped/repository")).doesNotExist();
+    }
+
+    /** A server in this process stands in for the Central Portal. */
+    @Test
+    void publishUploadsTheStagedFilesAndReportsTheVerdict() throws Exception {
+        assumeInstalled("curl");
+        AtomicReference<String> upload = new AtomicReference<>();
+        AtomicReference<String> state = new AtomicReference<>("FAILED");
+        HttpServer portal = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        portal.createContext("/api/v1/publisher/upload", exchange -> {
+            upload.set(new String(exchange.getRequestBody().readAllBytes(), ISO_8859_1));
+            reply(exchange, "17");
+        });
+        portal.createContext(
+                "/api/v1/publisher/status", exchange -> reply(exchange, "{\"deploymentState\":\"" + state + "\"}"));
+        portal.start();
+        workspace.set("CENTRAL_URL", "http://127.0.0.1:" + portal.getAddress().getPort());
+        workspace.set("no_proxy", "127.0.0.1," + System.getenv().getOrDefault("no_proxy", ""));
+        workspace.set("CENTRAL_USERNAME", "user");
+        Path signature = file("baton-wire", "-sources.jar.asc");
+        try {
+            workspace.set("CENTRAL_PASSWORD", "wrong");
+            assertThat(script("publish v" + version).failure()).contains("The upload failed");
+            workspace.set("CENTRAL_PASSWORD", "token");
+            assertThat(script("publish v" + version).failure()).contains("Maven Central refused the release");
+            state.set("PUBLISHING");
+            script("publish v" + version).success();
+
+            Files.move(signature, folder.resolve("signature"));
+            Workspace.Result incomplete = script("publish v" + version);
+            Files.move(folder.resolve("signature"), signature);
+            assertThat(incomplete.failure()).contains(signature.getFileName() + " is missing");
+        } finally {
+            portal.stop(0);
+        }
+        Path bundle = release.resolve("central.zip");
+        assertThat(upload.get().contains(Files.readString(bundle, ISO_8859_1))).isTrue();
+        assertThat(entries(bundle).stream().filter(name -> !name.endsWith("/")))
+                .containsExactlyInAnyOrderElementsOf(files("").stream()
+                        .map(file ->
+                                release.resolve("repository").relativize(file).toString())
+                        .toList());
+    }
+
+    private static void reply(HttpExchange exchange, String body) throws IOException {
+        String token = "Bearer " + Base64.getEncoder().encodeToString("user:token".getBytes(UTF_8));
+        try (exchange) {
+            exchange.sendResponseHeaders(
+                    token.equals(exchange.getRequestHeaders().getFirst("Authorization")) ? 200 : 401, 0);
+            exchange.getResponseBody().write(body.getBytes(UTF_8));
+        }
+    }
+
+    private static Workspace.Result script(String arguments) throws Exception {
+        return workspace.run(ROOT, ".ci/release " + arguments);
+    }
+
+    private static void assumeInstalled(String program) throws Exception {
+        assumeTrue(
+                workspace.run(folder, "command -v " + program).exitCode() == 0,
+                "not run: " + program + " is not installed");
+    }
+
+    private static List<String> artifacts() throws IOException {
+        try (Stream<Path> folders = Files.list(release.resolve("repository/dev/baton"))) {
+            return folders.map(path -> path.getFileName().toString()).toList();
+        }
+    }
+
+    private static Path file(String artifact, String ending) {
+        return release.resolve(Path.of("repository/dev/baton", artifact, version, artifact + "-" + version + ending));
+    }
+
+    /** Returns the files of this version in the repository that have one of the endings. */
+    private static List<Path> files(String... endings) throws IOException {
+        try (Stream<Path> files = Files.walk(release.resolve("repository"))) {
+            return files.filter(file -> file.getParent().endsWith(version))
+                    .filter(file -> Stream.of(endings).anyMatch(file.toString()::endsWith))
+                    .toList();
+        }
+    }
+
+    private static Path asset(String name) {
+        return release.resolve("assets").resolve(name);
+    }
+
+    private static List<String> entries(Path jar) throws IOException {
+        try (ZipFile zip = new ZipFile(jar.toFile())) {
+            return zip.stream().map(ZipEntry::getName).toList();
+        }
+    }
+
+    private static List<String> find(String text, String pattern) {
+        Matcher matcher = Pattern.compile(pattern).matcher(text);
+        return matcher.results().map(found -> found.group(1)).toList();
+    }
+}

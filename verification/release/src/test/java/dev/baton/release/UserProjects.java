@@ -1,0 +1,150 @@
+package dev.baton.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Creates the projects of a user from the blocks of the documentation. They name only the version of the BOM. */
+final class UserProjects {
+    private static final int EXAMPLES_MIN = 10;
+
+    private final Path source;
+    private final Path testsPage;
+
+    /** Reads the pages from the sources of a release, which have its version. */
+    UserProjects(Path source) {
+        this.source = source;
+        this.testsPage = source.resolve("docs/how-to/write-tests.md");
+    }
+
+    /**
+     * Creates two projects for Maven.
+     *
+     * <ul>
+     *   <li>{@code first-lock} follows the README from an empty folder to a program that acquires a lock.
+     *   <li>{@code write-tests} consists of the blocks of the page about tests, and has only the dependencies that the
+     *       page names. It runs the examples without containers, and a class whose containers cannot start.
+     * </ul>
+     *
+     * @return the number of examples in {@code write-tests} that run everywhere
+     */
+    int createForMaven(Path folder) throws IOException {
+        write(folder.resolve("pom.xml"), resource("pom.xml"));
+        createFirstLock(folder.resolve("first-lock"));
+        return createWriteTests(folder.resolve("write-tests"));
+    }
+
+    /** Creates the README's program with the tutorial's build file. It takes Baton from the given repository. */
+    void createForGradle(Path project, Path repository) throws IOException {
+        String build = block(Files.readString(source.resolve("docs/tutorials/first-lock.md")), "kotlin", "baton-bom");
+        String released = "maven { url = uri(\"" + repository.toUri() + "\") }\n    mavenCentral()";
+        write(
+                project.resolve("build.gradle.kts"),
+                build.replaceAll(".*mavenLocal.*\n", "").replace("mavenCentral()", released));
+        String readme = Files.readString(source.resolve("README.md"));
+        write(project.resolve("src/main/java/FirstLock.java"), block(readme, "java", "class FirstLock"));
+    }
+
+    /** Returns the README's command that starts the demonstration without a checkout, for the given version. */
+    String demonstration(String version) throws IOException {
+        return block(Files.readString(source.resolve("README.md")), "sh", "dev.baton:baton-quickstart")
+                .replaceAll("\\d+\\.\\d+\\.\\d+", version);
+    }
+
+    private void createFirstLock(Path project) throws IOException {
+        String readme = Files.readString(source.resolve("README.md"));
+        write(project.resolve("pom.xml"), buildFile(dependencies(readme) + testDependencies()));
+        write(project.resolve("src/main/java/FirstLock.java"), block(readme, "java", "class FirstLock"));
+        write(project.resolve("src/test/java/FirstLockTest.java"), resource("FirstLockTest.java.txt"));
+        write(project.resolve("src/test/java/LedgerLockTest.java"), imports() + block(readme, "java", "@BatonTest"));
+    }
+
+    /**
+     * Copies the blocks of the page. The one with Spring Boot stays out, because its starter is built later.
+     *
+     * @return the number of tests that run everywhere
+     */
+    private int createWriteTests(Path project) throws IOException {
+        String dependencies = dependencies(Files.readString(source.resolve("README.md")))
+                .replaceAll("<dependency>[^\n]*baton-(recipes|testing)[^\n]*\n", "");
+        write(
+                project.resolve("pom.xml"),
+                buildFile(dependencies + testDependencies()).replace("first-lock", "write-tests"));
+        write(project.resolve("src/test/java/SkippedTest.java"), resource("SkippedTest.java.txt"));
+        int tests = 0;
+        for (String code : blocks(Files.readString(testsPage), "java")) {
+            if (!code.contains("org.springframework")) {
+                Matcher name = Pattern.compile("(?m)^class (\\w+)").matcher(code);
+                assertThat(name.find()).as(code).isTrue();
+                write(project.resolve("src/test/java/" + name.group(1) + ".java"), code);
+                tests += name.group(1).endsWith("InContainersTest") ? 0 : code.split("@Test\\b", -1).length - 1;
+            }
+        }
+        assertThat(tests).as("tests in " + testsPage).isGreaterThanOrEqualTo(EXAMPLES_MIN);
+        return tests;
+    }
+
+    /** Returns all dependencies that the page about tests names. */
+    private String testDependencies() throws IOException {
+        return blocks(Files.readString(testsPage), "xml").stream()
+                .filter(block -> block.startsWith("<dependency>"))
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** Returns the dependencies of the README, without the end of the list. */
+    private static String dependencies(String readme) {
+        String dependencies = block(readme, "xml", "<dependencyManagement>");
+        return dependencies.substring(0, dependencies.lastIndexOf("</dependencies>"));
+    }
+
+    /** Returns the tutorial's build file with other dependencies and the page's test plugin, without container tests. */
+    private String buildFile(String dependencies) throws IOException {
+        String file = block(Files.readString(source.resolve("docs/tutorials/first-lock.md")), "xml", "<project");
+        String excludes = "<configuration><excludes><exclude>*InContainersTest</exclude></excludes></configuration>";
+        String build = block(Files.readString(testsPage), "xml", "<build>");
+        return file.substring(0, file.indexOf("<dependencyManagement>")) + dependencies + "</dependencies>"
+                + build.replace("</plugin>", excludes + "</plugin>") + "</project>";
+    }
+
+    /** Returns the imports that an IDE adds to a snippet. */
+    private static String imports() {
+        return "import static org.junit.jupiter.api.Assertions.assertTrue;\n"
+                + Stream.of("dev.baton.client", "dev.baton.recipes", "dev.baton.recipes.lock", "dev.baton.testing")
+                        .map(name -> "import " + name + ".*;\n")
+                        .reduce("import java.time.Duration;\nimport org.junit.jupiter.api.Test;\n", String::concat);
+    }
+
+    private static String block(String page, String language, String part) {
+        return blocks(page, language).stream()
+                .filter(block -> block.contains(part))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no " + language + " block with " + part));
+    }
+
+    private static List<String> blocks(String page, String language) {
+        return Pattern.compile("(?s)```" + language + "\n(.*?)\n```")
+                .matcher(page)
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+    }
+
+    private static String resource(String name) throws IOException {
+        try (var in = UserProjects.class.getResourceAsStream("/readme/" + name)) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private static void write(Path file, String text) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, text);
+    }
+}
