@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,12 @@ class NamesTest {
     private static final Pattern DECLARED_TYPE =
             Pattern.compile("^ *(?:[\\w-]+ )*(?:class|interface|record|enum) ([A-Z]\\w*)", Pattern.MULTILINE);
     private static final Pattern STEP = Pattern.compile("^\\d+\\. ", Pattern.MULTILINE);
+    private static final Pattern DIAGRAM = Pattern.compile("(?s)```mermaid\n.*?```\n\n");
+
+    /** Finds the number of a step in a diagram, and the class in brackets if there is one. */
+    private static final Pattern DRAWN_STEP = Pattern.compile("(?m): (\\d+)\\. [^(\n]*(?:\\((\\w+)\\))?$");
+
+    private static final int DIAGRAM_LINES_MAX = 25;
     private static final Pattern METHOD = Pattern.compile("\\{@code ([A-Z]\\w+)\\.([a-z]\\w+)}");
     private static final Pattern TEST = Pattern.compile("\\{@code (\\w+(?:Test|IT))}");
 
@@ -79,7 +86,34 @@ class NamesTest {
 
     @Test
     void theOverviewIsShort() throws IOException {
-        assertThat(Files.readAllLines(OVERVIEW)).hasSizeLessThanOrEqualTo(OVERVIEW_LINES_MAX);
+        String page = Files.readString(OVERVIEW);
+        assertThat(DIAGRAM.matcher(page).replaceAll("").lines()).hasSizeLessThanOrEqualTo(OVERVIEW_LINES_MAX);
+        assertThat(matches(DIAGRAM, page))
+                .hasSize(2)
+                .allSatisfy(diagram ->
+                        assertThat(diagram.group().strip().lines()).hasSizeLessThanOrEqualTo(DIAGRAM_LINES_MAX));
+    }
+
+    /** A diagram names only classes of the text, so the checks of the text cover it, also those of WalksTest. */
+    @ParameterizedTest
+    @ValueSource(strings = {"## A write through a follower", "## A lock"})
+    void aDiagramShowsEachStepWithAClassOfThatStep(String heading) throws IOException {
+        String[] steps = STEP.split(section(heading));
+        String diagram = matches(DIAGRAM, steps[0]).get(0).group();
+        List<Matcher> drawn = matches(DRAWN_STEP, diagram);
+        assertThat(drawn).hasSize((int)
+                diagram.lines().filter(line -> line.matches(".*(->>|Note ).*")).count());
+        List<Integer> withClass = new ArrayList<>();
+        for (Matcher step : drawn) {
+            if (step.group(2) != null) {
+                int number = Integer.parseInt(step.group(1));
+                assertThat(steps[number]).as(step.group()).containsPattern("`" + step.group(2) + "[`.]");
+                withClass.add(number);
+            }
+        }
+        assertThat(withClass)
+                .isSorted()
+                .hasSameElementsAs(IntStream.range(1, steps.length).boxed().toList());
     }
 
     @ParameterizedTest
