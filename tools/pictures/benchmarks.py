@@ -1,0 +1,126 @@
+"""The charts from docs/evidence/benchmarks.json, and the places where pages repeat its figures."""
+import json
+import re
+
+from svg import GREEN, GREY, INK, MUTED, element, line, picture, text
+
+LOCK = "lock, 32 participants with one client"
+METRICS = {
+    "THROUGHPUT": "operations", "P50": "latency p50", "P99": "latency p99", "CPU": "server CPU", "DISK": "written to disk",
+    "HEAP": "live heap", "RESTART_CLEAN": "restart after clean stop", "RESTART_KILLED": "restart after kill",
+    "START": "start to first answer", "IDLE_CPU": "CPU when idle", "RESIDENT": "resident memory", "THREADS": "thread count",
+    "WRITE_GAP": "time without writes"}
+BAR_LEFT, BAR_WIDTH_MAX, ROW_HEIGHT = 330, 300, 54
+
+
+def load(file):
+    return {(row["workload"], row["metric"]): row for row in json.loads(file.read_text())}
+
+
+def number(value):
+    return f"{value:,.0f}" if value >= 100 else f"{value:.1f}" if value >= 10 else f"{value:.2f}"
+
+
+def median(row, side):
+    value = row[side]["median"]
+    return f"{value:.0f}" if row["metric"] == "THREADS" else number(value)
+
+
+def peer(row):
+    return "curator" if "curator" in row else "apache"
+
+
+def bars(y, name, detail, row):
+    """Draws the medians of Baton and its peer from zero, each with the range of its rounds."""
+    scale = BAR_WIDTH_MAX / max(row["baton"]["max"], row[peer(row)]["max"])
+    parts = [line(f"M20 {y}H840"), text(20, y + 23, name, font_weight=600), text(20, y + 42, detail, MUTED, font_size=12.5),
+             text(840, y + 33, f"{row['ratio']:.2f}×", font_size=16, font_weight=600, text_anchor="end")]
+    for top, side, colour in ((y + 9, "baton", GREEN), (y + 29, peer(row), GREY)):
+        low, length, high = (round(row[side][key] * scale) for key in ("min", "median", "max"))
+        parts.append(text(BAR_LEFT - 8, top + 13, side.capitalize(), MUTED, font_size=12.5, text_anchor="end"))
+        parts.append(element("rect", x=BAR_LEFT, y=top, width=length, height=16, rx=2, fill=colour))
+        if row[side]["rounds"] > 1:
+            parts.append(line(f"M{BAR_LEFT + low} {top + 4}v8m0 -4H{BAR_LEFT + high}m0 -4v8", INK))
+        unit = {"1/s": "/s"}.get(row["unit"], " " + row["unit"].replace("us", "µs"))
+        parts.append(text(BAR_LEFT + high + 8, top + 13, median(row, side) + unit, font_size=12.5))
+    return parts
+
+
+def chart(heading, rows, title=None):
+    """Draws rows of a name, a detail, and a row of the JSON file."""
+    parts = [text(20, 29, heading, font_weight=600), text(840, 29, "ratio", MUTED, font_size=12.5, text_anchor="end")]
+    for index, row in enumerate(rows):
+        parts += bars(44 + index * ROW_HEIGHT, *row)
+    y = 44 + len(rows) * ROW_HEIGHT
+    note = "Bars are medians, and thin lines are ranges. Each pair has its own scale. Clients and servers share two cores."
+    return picture(title or heading + " The table below has the figures.", y + 40,
+                   parts + [line(f"M20 {y}H840"), text(20, y + 25, note, MUTED, font_size=12.5)])
+
+
+def summary(results):
+    rows = [("Reads", "1 KiB, 800 in flight, one server", results["getData-1k", "THROUGHPUT"]),
+            ("Durable writes", "1 KiB, 800 in flight, one server", results["setData-1k", "THROUGHPUT"]),
+            ("Locks", "32 threads, on Apache's server", results[LOCK, "THROUGHPUT"])]
+    title = " ".join(f"{name} a second: Baton {median(row, 'baton')}, {peer(row).capitalize()} {median(row, peer(row))}."
+                     for name, _, row in rows)
+    return chart("Baton against Apache ZooKeeper and Curator. More is better.", rows, title)
+
+
+def of_servers(results, heading, *metrics):
+    def detail(row):
+        return METRICS[row["metric"]] + (", three servers" if row["workload"].endswith(" x3") else "")
+
+    return chart(heading, [(row["workload"], detail(row), row) for row in results.values()
+                           if row["metric"] in metrics and "apache" in row])
+
+
+def throughput(results):
+    return of_servers(results, "Throughput of the servers. More is better.", "THROUGHPUT")
+
+
+def times(results):
+    return of_servers(results, "Latencies, outages and starts. Less is better.",
+                      "P50", "P99", "WRITE_GAP", "RESTART_CLEAN", "RESTART_KILLED", "START")
+
+
+def costs(results):
+    return of_servers(results, "Memory, threads, and CPU time when idle. Less is better.",
+                      "HEAP", "RESIDENT", "THREADS", "IDLE_CPU")
+
+
+def cells(row):
+    """Returns the cells that both tables of the page have: Baton, its peer, ratio, gate and verdict."""
+    def figure(side):
+        each = row[side]
+        return median(row, side) + (f" ({number(each['min'])}-{number(each['max'])})" if each["rounds"] > 1 else "")
+
+    gate = f"{'>=' if row['metric'] == 'THROUGHPUT' else '<='} {row['gate']:g}" if "gate" in row else ""
+    if row["workload"].startswith("leader-kill"):
+        gate += ", worst <= 500 ms"
+    return [figure("baton"), figure(peer(row)), f"{row['ratio']:.2f}", gate, row.get("verdict", "").lower()]
+
+
+def table_row(*values):
+    return re.sub("  +", " ", "| " + " | ".join(values) + " |\n")
+
+
+def replace_once(pattern, replacement, page):
+    page, count = re.subn(pattern, lambda _: replacement, page)
+    if count != 1:
+        raise SystemExit(f"a page must have one place for the figures, but has {count}: {pattern}")
+    return page
+
+
+def update_page(results, page):
+    servers = "".join(
+        table_row(row["workload"], METRICS[row["metric"]] + ("" if row["metric"] == "THREADS" else ", " + row["unit"]), *cells(row))
+        for row in results.values() if "apache" in row)
+    head = "| workload | metric | Baton | Apache | ratio | gate | |\n|---|---|---:|---:|---:|---:|---|\n"
+    page = replace_once(re.escape(head) + r"(?:\|.*\n)+", head + servers, page)
+    lock = table_row("Apache", LOCK + ", 1/s", *cells(results[LOCK, "THROUGHPUT"]), "")
+    return replace_once(rf"\| Apache \| {LOCK}.*\n", lock, page)
+
+
+def update_readme(results, page):
+    baton, apache = (results["leader-kill x3", "WRITE_GAP"][side]["median"] / 1000 for side in ("baton", "apache"))
+    return replace_once(r"[\d.]+ s with Baton's server, and [\d.]+ s", f"{baton:.1f} s with Baton's server, and {apache:.1f} s", page)
