@@ -57,7 +57,7 @@ class ReleaseIT {
         versions = find(Files.readString(ROOT.resolve("CHANGELOG.md")), "(?m)^## (\\S+)");
         version = versions.get(0);
         release = folder.resolve("release");
-        projects = new UserProjects(release.resolve("source"));
+        projects = new UserProjects(ROOT, version);
         workspace = new Workspace(folder, release.resolve("repository"));
         assumeInstalled("gpg");
 
@@ -256,7 +256,7 @@ class ReleaseIT {
 
     @Test
     void theReadmeStartsTheDemonstrationWithoutACheckout() throws Exception {
-        String command = "export JDK_JAVA_OPTIONS='" + Workspace.JVM_OPTIONS + "'\n" + projects.demonstration(version);
+        String command = "export JDK_JAVA_OPTIONS='" + Workspace.JVM_OPTIONS + "'\n" + projects.demonstration();
         assertThat(workspace.run(folder.resolve("demonstration"), command).success())
                 .contains("sees the leader killed", "entries in the ledger   19 of 19");
     }

@@ -15,13 +15,16 @@ import java.util.stream.Stream;
 /** Creates the projects of a user from the blocks of the documentation. They name only the version of the BOM. */
 final class UserProjects {
     private static final int EXAMPLES_MIN = 10;
+    private static final Pattern BOM_VERSION = Pattern.compile("(baton-bom(?:</artifactId>\\s*<version>|:))[\\w.-]+");
 
     private final Path source;
     private final Path testsPage;
+    private final String version;
 
-    /** Reads the pages from the sources of a release, which have its version. */
-    UserProjects(Path source) {
+    /** Takes the pages from a checkout. The projects use the given version instead of the one on the pages. */
+    UserProjects(Path source, String version) {
         this.source = source;
+        this.version = version;
         this.testsPage = source.resolve("docs/how-to/write-tests.md");
     }
 
@@ -53,8 +56,8 @@ final class UserProjects {
         write(project.resolve("src/main/java/FirstLock.java"), block(readme, "java", "class FirstLock"));
     }
 
-    /** Returns the README's command that starts the demonstration without a checkout, for the given version. */
-    String demonstration(String version) throws IOException {
+    /** Returns the README's command that starts the demonstration without a checkout. */
+    String demonstration() throws IOException {
         return block(Files.readString(source.resolve("README.md")), "sh", "dev.baton:baton-quickstart")
                 .replaceAll("\\d+\\.\\d+\\.\\d+", version);
     }
@@ -143,8 +146,8 @@ final class UserProjects {
         }
     }
 
-    private static void write(Path file, String text) throws IOException {
+    private void write(Path file, String text) throws IOException {
         Files.createDirectories(file.getParent());
-        Files.writeString(file, text);
+        Files.writeString(file, BOM_VERSION.matcher(text).replaceAll(found -> found.group(1) + version));
     }
 }
