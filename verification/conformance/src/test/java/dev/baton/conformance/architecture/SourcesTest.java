@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +84,23 @@ class SourcesTest {
             }
         }
         assertThat(twice).isEmpty();
+    }
+
+    @Test
+    void onlyModulesThatUseMockitoDeclareIt() throws IOException {
+        Pattern imported = Pattern.compile("^import (static )?org\\.mockito\\.");
+        Set<Path> using = new TreeSet<>();
+        for (String line : linesOf("src/test/java", imported)) {
+            using.add(ROOT.resolve(line.substring(0, line.indexOf("/src/"))));
+        }
+        List<Path> declaring = new ArrayList<>();
+        for (Path pom : Repository.files("pom.xml")) {
+            String text = Files.readString(pom).replaceAll("(?s)<dependencyManagement>.*?</dependencyManagement>", "");
+            if (text.contains("<groupId>org.mockito</groupId>")) {
+                declaring.add(pom.getParent());
+            }
+        }
+        assertThat(declaring).isNotEmpty().containsExactlyInAnyOrderElementsOf(using);
     }
 
     @Test
