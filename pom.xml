@@ -48,6 +48,7 @@
     <module>samples/stale-pong</module>
     <module>samples/recipes</module>
     <module>samples/testing</module>
+    <module>samples/kotlin</module>
     <module>tools/distribution</module>
   </modules>
 
