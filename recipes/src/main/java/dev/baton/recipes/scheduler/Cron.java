@@ -1,28 +1,19 @@
 package dev.baton.recipes.scheduler;
 
-import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.zone.ZoneOffsetTransition;
-import java.time.zone.ZoneRules;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calculates the times of a cron expression in a time zone. The fields are
+ * Calculates the local times of a cron expression. The fields are
  * {@code minute hour day-of-month month day-of-week}; with six fields, {@code second} is the first.
  *
  * <p>A field is {@code *}, a number, a range {@code a-b}, or a list of these. Each can have a step {@code /n}. Months
  * and days of the week also have English names with three letters. Sunday is 0 or 7, a range of days can go
  * over the end of a week, and {@code ?} means {@code *}. A day must match both fields for days.
- *
- * <p>When the clocks go forward, a time that does not exist moves to the first moment after the gap. When they go back,
- * a time that exists twice counts once. If the hour is {@code *}, neither rule applies, and the intervals stay the
- * same.
  */
 final class Cron {
     private static final List<String> MONTHS =
@@ -30,37 +21,31 @@ final class Cron {
     private static final List<String> DAYS = List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
     private static final int YEARS_MAX = 60;
 
-    private final String text;
-    private final ZoneRules zone;
     private final long seconds;
     private final long minutes;
     private final long hours;
     private final long daysOfMonth;
     private final long months;
     private final long daysOfWeek;
-    private final boolean everyHour;
 
     /**
      * Parses an expression.
      *
      * @throws IllegalArgumentException if it is not valid; the message names the wrong field
      */
-    Cron(String text, ZoneId zone) {
+    Cron(String text) {
         String[] fields = text.strip().split("\\s+", -1);
         if (fields.length != 5 && fields.length != 6) {
             throw new IllegalArgumentException("cron expression '" + text + "' has " + fields.length
                     + " fields. Allowed: 5, or 6 with seconds first");
         }
         int first = fields.length - 5;
-        this.text = text;
-        this.zone = zone.getRules();
         this.seconds = first == 0 ? 1 : field("second", fields[0], 0, 59, List.of());
         this.minutes = field("minute", fields[first], 0, 59, List.of());
         this.hours = field("hour", fields[first + 1], 0, 23, List.of());
         this.daysOfMonth = field("day of month", fields[first + 2], 1, 31, List.of());
         this.months = field("month", fields[first + 3], 1, 12, MONTHS);
         this.daysOfWeek = field("day of week", fields[first + 4], 0, 7, DAYS);
-        this.everyHour = hours == (1L << 24) - 1;
     }
 
     private static long field(String name, String field, int min, int max, List<String> names) {
@@ -99,33 +84,9 @@ final class Cron {
         return Integer.parseInt(text);
     }
 
-    /** Returns the first time after another one, both in milliseconds since the epoch, or {@link Long#MAX_VALUE}. */
-    long nextAfter(long millis) {
-        Instant after = Instant.ofEpochMilli(millis);
-        ZoneOffset offset = zone.getOffset(after);
-        LocalDateTime local = LocalDateTime.ofInstant(after, offset);
-        while (true) {
-            LocalDateTime next = nextLocal(local);
-            ZoneOffsetTransition change = zone.nextTransition(after);
-            if (next != null && (change == null || next.toInstant(offset).isBefore(change.getInstant()))) {
-                return next.toInstant(offset).toEpochMilli();
-            }
-            if (next == null || change == null) {
-                return Long.MAX_VALUE;
-            }
-            LocalDateTime before = change.getDateTimeBefore();
-            LocalDateTime behind = change.getDateTimeAfter();
-            if (change.isGap() && !everyHour && next.isBefore(behind)) {
-                return change.getInstant().toEpochMilli();
-            }
-            offset = change.getOffsetAfter();
-            after = change.getInstant();
-            // the hour that repeats has had its times already, unless the hour is *
-            local = (change.isGap() || everyHour ? behind : before).minusSeconds(1);
-        }
-    }
-
-    private @Nullable LocalDateTime nextLocal(LocalDateTime after) {
+    /** Returns the first time after another one, or null if there is none. */
+    @Nullable
+    LocalDateTime nextAfter(LocalDateTime after) {
         LocalDateTime start = after.withNano(0).plusSeconds(1);
         LocalDate day = start.toLocalDate();
         LocalTime from = start.toLocalTime();
@@ -175,10 +136,5 @@ final class Cron {
         }
         long rest = set >>> value;
         return rest == 0 ? -1 : value + Long.numberOfTrailingZeros(rest);
-    }
-
-    @Override
-    public String toString() {
-        return "Cron[" + text + "]";
     }
 }

@@ -139,8 +139,16 @@ final class JobMachine {
         }
     }
 
+    private long nextTime(State state) {
+        long last = state.cursorMillis();
+        if (spec.hasFixedDelay() && !state.history().isEmpty()) {
+            last = Math.max(last, state.history().get(0).ended().toEpochMilli());
+        }
+        return spec.nextAfter(last);
+    }
+
     private void plan(State state, long nowMillis) {
-        long next = spec.nextAfter(state.cursorMillis());
+        long next = nextTime(state);
         if (state.running() == null && next > nowMillis) {
             rest(Math.min(READ_INTERVAL_MILLIS, next - nowMillis));
         } else {
@@ -173,13 +181,14 @@ final class JobMachine {
     }
 
     private void due(State state, long nowMillis) {
-        long next = spec.nextAfter(state.cursorMillis());
+        long next = nextTime(state);
         if (next > nowMillis) {
             unlock();
             rest(Math.min(READ_INTERVAL_MILLIS, next - nowMillis));
             return;
         }
-        long latest = spec.misfire() == MisfirePolicy.RUN_ALL ? next : latestBy(next, nowMillis);
+        long latest =
+                spec.misfire() == MisfirePolicy.RUN_ALL || spec.hasFixedDelay() ? next : latestBy(next, nowMillis);
         Instant due = Instant.ofEpochMilli(latest);
         Instant now = Instant.ofEpochMilli(nowMillis);
         if (spec.misfire() == MisfirePolicy.SKIP && nowMillis - latest > lateMillis) {

@@ -2,8 +2,11 @@ package dev.baton.recipes.scheduler;
 
 import dev.baton.recipes.internal.node.RecipeUtils;
 import java.time.Duration;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A job and its schedule. All instances should use the same specification. Immutable: each {@code with} method returns
@@ -12,15 +15,22 @@ import java.util.function.LongUnaryOperator;
 public final class JobSpec {
 
     private final String name;
-    private final LongUnaryOperator times;
-    private final String schedule;
+    private final Schedule schedule;
     private final MisfirePolicy misfire;
+    private final Duration initialDelay;
 
-    private JobSpec(String name, LongUnaryOperator times, String schedule, MisfirePolicy misfire) {
+    /** @param afterEnd whether the next time counts from the end of the last run, not from its scheduled time */
+    private record Schedule(LongUnaryOperator times, boolean afterEnd, String text) {}
+
+    private JobSpec(String name, Schedule schedule, MisfirePolicy misfire, Duration initialDelay) {
         this.name = RecipeUtils.name("job name", name);
-        this.times = times;
         this.schedule = schedule;
         this.misfire = misfire;
+        this.initialDelay = initialDelay;
+    }
+
+    private JobSpec(String name, Schedule schedule) {
+        this(name, schedule, MisfirePolicy.RUN_ONCE, Duration.ZERO);
     }
 
     /**
@@ -32,8 +42,24 @@ public final class JobSpec {
      * @throws IllegalArgumentException if the expression is not valid; the message names the wrong field
      */
     public static JobSpec of(String name, String cron, ZoneId zone) {
-        Cron times = new Cron(cron, zone);
-        return new JobSpec(name, times::nextAfter, times.toString(), MisfirePolicy.RUN_ONCE);
+        ZonedSchedule times = new ZonedSchedule(name, new Cron(cron)::nextAfter, zone);
+        return new JobSpec(name, new Schedule(times::nextAfter, false, "Cron[" + cron + "]"));
+    }
+
+    /**
+     * Returns a job with {@link MisfirePolicy#RUN_ONCE} whose local times come from a function, for example from the
+     * cron parser of another library.
+     *
+     * <p>When the clocks go forward, a time that does not exist moves to the first moment after the gap. When they go
+     * back, a time that exists twice counts once. If the job has a time in every hour of that day, neither rule
+     * applies, and the intervals stay the same.
+     *
+     * @param nextTime returns the first time after its argument, in whole seconds, or null if there is none. It runs on
+     *     the threads of the client, so it must not block. If it fails, the scheduler logs a warning and starts no run
+     */
+    public static JobSpec of(String name, Function<LocalDateTime, @Nullable LocalDateTime> nextTime, ZoneId zone) {
+        ZonedSchedule times = new ZonedSchedule(name, nextTime, zone);
+        return new JobSpec(name, new Schedule(times::nextAfter, false, "times in " + zone));
     }
 
     /**
@@ -43,17 +69,40 @@ public final class JobSpec {
      * @param period at least one second
      */
     public static JobSpec of(String name, Duration period) {
-        long millis = period.toMillis();
-        if (millis < 1_000) {
-            throw new IllegalArgumentException("period is " + period + "; it must be at least one second");
+        long millis = checkedMillis("period", period);
+        LongUnaryOperator times = time -> (Math.floorDiv(time, millis) + 1) * millis;
+        return new JobSpec(name, new Schedule(times, false, "every " + period));
+    }
+
+    /**
+     * Returns a job with {@link MisfirePolicy#RUN_ONCE} that pauses between the end of one run and the start of the
+     * next, on any instance. A new job begins with a pause.
+     *
+     * @param delay at least one second
+     */
+    public static JobSpec ofFixedDelay(String name, Duration delay) {
+        long millis = checkedMillis("delay", delay);
+        return new JobSpec(name, new Schedule(time -> time + millis, true, delay + " after each run"));
+    }
+
+    private static long checkedMillis(String what, Duration time) {
+        if (time.toMillis() < 1_000) {
+            throw new IllegalArgumentException(what + " is " + time + "; it must be at least one second");
         }
-        return new JobSpec(
-                name, time -> (Math.floorDiv(time, millis) + 1) * millis, "every " + period, MisfirePolicy.RUN_ONCE);
+        return time.toMillis();
     }
 
     /** Sets what happens with times that passed while no instance could run the job. */
     public JobSpec withMisfire(MisfirePolicy newMisfire) {
-        return new JobSpec(name, times, schedule, newMisfire);
+        return new JobSpec(name, schedule, newMisfire, initialDelay);
+    }
+
+    /** Sets how long this instance waits before it takes part in the job. Other instances can run the job meanwhile. */
+    public JobSpec withInitialDelay(Duration delay) {
+        if (delay.isNegative()) {
+            throw new IllegalArgumentException("the initial delay is " + delay + "; it must not be negative");
+        }
+        return new JobSpec(name, schedule, misfire, delay);
     }
 
     String name() {
@@ -62,7 +111,15 @@ public final class JobSpec {
 
     /** Returns the first time after another one, in milliseconds since the epoch, or {@link Long#MAX_VALUE}. */
     long nextAfter(long millis) {
-        return times.applyAsLong(millis);
+        return schedule.times().applyAsLong(millis);
+    }
+
+    boolean hasFixedDelay() {
+        return schedule.afterEnd();
+    }
+
+    Duration initialDelay() {
+        return initialDelay;
     }
 
     MisfirePolicy misfire() {
@@ -71,6 +128,7 @@ public final class JobSpec {
 
     @Override
     public String toString() {
-        return "JobSpec[" + name + ", " + schedule + ", " + misfire + "]";
+        return "JobSpec[" + name + ", " + schedule.text() + ", " + misfire
+                + (initialDelay.isZero() ? "" : ", begins after " + initialDelay) + "]";
     }
 }

@@ -75,7 +75,7 @@ public final class ScheduledJob implements AutoCloseable {
     }
 
     void start() {
-        serial.execute(machine::tick);
+        serial.execute(spec.initialDelay().isZero() ? machine::tick : () -> pause(spec.initialDelay()));
     }
 
     /**

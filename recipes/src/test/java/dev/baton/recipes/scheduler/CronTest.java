@@ -22,7 +22,7 @@ class CronTest {
     private static final ZoneId UTC = ZoneId.of("UTC");
 
     private static String next(String cron, String after, ZoneId zone) {
-        long millis = new Cron(cron, zone)
+        long millis = JobSpec.of("job", cron, zone)
                 .nextAfter(LocalDateTime.parse(after).atZone(zone).toInstant().toEpochMilli());
         return millis == Long.MAX_VALUE
                 ? "never"
@@ -68,7 +68,7 @@ class CronTest {
     @Test
     void aTimeThatExistsTwiceCountsOnce() {
         List<Instant> times = new ArrayList<>();
-        Cron nightly = new Cron("30 2 * * *", BERLIN);
+        JobSpec nightly = JobSpec.of("job", "30 2 * * *", BERLIN);
         long time = Instant.parse("2026-10-24T12:00:00Z").toEpochMilli();
         for (int i = 0; i < 2; i++) {
             time = nightly.nextAfter(time);
@@ -77,11 +77,19 @@ class CronTest {
         assertThat(times).containsExactly(Instant.parse("2026-10-25T00:30:00Z"), Instant.parse("2026-10-26T01:30:00Z"));
     }
 
+    /** The search for the last time before a pause can begin at any moment. */
+    @Test
+    void aSearchThatBeginsInTheRepeatedHourSkipsItsTimes() {
+        long secondTwoOClock = Instant.parse("2026-10-25T01:00:00Z").toEpochMilli();
+        assertThat(Instant.ofEpochMilli(JobSpec.of("job", "30 2 * * *", BERLIN).nextAfter(secondTwoOClock)))
+                .isEqualTo("2026-10-26T01:30:00Z");
+    }
+
     /** A job that runs every half hour keeps its interval across both changes of the clocks. */
     @ParameterizedTest
     @ValueSource(strings = {"2026-03-28T22:00:00Z", "2026-10-24T22:00:00Z"})
     void withAllHoursTheIntervalStaysTheSame(String from) {
-        Cron often = new Cron("*/30 * * * *", BERLIN);
+        JobSpec often = JobSpec.of("job", "*/30 * * * *", BERLIN);
         long time = Instant.parse(from).toEpochMilli();
         for (int i = 0; i < 20; i++) {
             long next = often.nextAfter(time);
@@ -99,7 +107,7 @@ class CronTest {
             int step = 1 + random.nextInt(20);
             String cron = second + " */" + step + " " + random.nextInt(4) + "-" + (4 + random.nextInt(20)) + " * * *";
             long from = 1_770_000_000_000L + random.nextInt(1_000_000_000);
-            Cron parsed = new Cron(cron, UTC);
+            JobSpec parsed = JobSpec.of("job", cron, UTC);
             long found = parsed.nextAfter(from);
             long searched = (from / 1000 + 1) * 1000;
             while (!matches(cron, searched)) {
@@ -137,6 +145,6 @@ class CronTest {
                 "* * L * *"
             })
     void rejectsInvalidExpressions(String cron) {
-        assertThatThrownBy(() -> new Cron(cron, UTC)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> JobSpec.of("job", cron, UTC)).isInstanceOf(IllegalArgumentException.class);
     }
 }

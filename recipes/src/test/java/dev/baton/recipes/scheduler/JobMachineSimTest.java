@@ -60,6 +60,19 @@ class JobMachineSimTest {
         assertThat(missed > 0).isEqualTo(misfire == MisfirePolicy.SKIP);
     }
 
+    @ParameterizedTest
+    @EnumSource(MisfirePolicy.class)
+    void aFixedDelayCountsFromTheEndOfTheLastRunOnAnyInstance(MisfirePolicy misfire) {
+        int begun = 0;
+        for (long seed = 0; seed < SEEDS; seed++) {
+            Fleet fleet = new Fleet(
+                    seed, JobSpec.ofFixedDelay("job", Duration.ofMillis(EVERY)).withMisfire(misfire));
+            fleet.shake(500);
+            begun += fleet.begun.size();
+        }
+        assertThat(begun).isGreaterThan(SEEDS);
+    }
+
     /** A request on its way to the ensemble. A read or a lock can fail; a write draws its own faults. */
     private interface Request {
         void serve(boolean faults, boolean fails);
@@ -87,6 +100,7 @@ class JobMachineSimTest {
     private static final class Fleet {
         final Random random;
         final long seed;
+        final JobSpec spec;
         final MisfirePolicy misfire;
         final List<Instance> instances = new ArrayList<>();
         final List<Long> begun = new ArrayList<>();
@@ -104,9 +118,14 @@ class JobMachineSimTest {
         int refused;
 
         Fleet(long seed, MisfirePolicy misfire) {
+            this(seed, JobSpec.of("job", Duration.ofMillis(EVERY)).withMisfire(misfire));
+        }
+
+        Fleet(long seed, JobSpec spec) {
+            this.spec = spec;
             this.seed = seed;
             this.random = new Random(seed);
-            this.misfire = misfire;
+            this.misfire = spec.misfire();
             for (int i = 0; i < 3; i++) {
                 Instance instance = new Instance("i" + i, random.nextInt(4_000) - 2_000);
                 instances.add(instance);
@@ -115,7 +134,6 @@ class JobMachineSimTest {
         }
 
         private void start(Instance instance) {
-            JobSpec spec = JobSpec.of("job", Duration.ofMillis(EVERY)).withMisfire(misfire);
             instance.machine = new JobMachine(spec, 5_000, instance.name, new Driver(instance));
             instance.machine.tick();
         }
@@ -292,7 +310,11 @@ class JobMachineSimTest {
             if (!begun.isEmpty()) {
                 long last = begun.get(begun.size() - 1);
                 require(due > last, "out of order", run);
-                if (misfire == MisfirePolicy.RUN_ALL) {
+                if (spec.hasFixedDelay()) {
+                    long ended = next.history().get(0).ended().toEpochMilli();
+                    require(due >= ended + EVERY, "no pause after " + ended, run);
+                    require(due == Math.max(ended, state.cursorMillis()) + EVERY, "too long after " + ended, run);
+                } else if (misfire == MisfirePolicy.RUN_ALL) {
                     require(due == last + EVERY, "left out since " + last, run);
                 }
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
+import java.time.ZoneOffset;
 import org.junit.jupiter.api.Test;
 
 class JobSpecTest {
@@ -13,5 +14,22 @@ class JobSpecTest {
         assertThat(job.nextAfter(89_999)).isEqualTo(90_000);
         assertThat(job.nextAfter(90_000)).isEqualTo(180_000);
         assertThatThrownBy(() -> JobSpec.of("report", Duration.ofMillis(999))).hasMessageContaining("period");
+    }
+
+    @Test
+    void aFunctionGivesTheLocalTimes() {
+        JobSpec job =
+                JobSpec.of("report", time -> time.toLocalDate().plusDays(1).atStartOfDay(), ZoneOffset.ofHours(2));
+        assertThat(job.nextAfter(0)).isEqualTo(Duration.ofHours(22).toMillis());
+    }
+
+    /** A time that does not advance would keep the event loop of the client busy for ever. */
+    @Test
+    void aFunctionThatFailsOrDoesNotAdvanceHasNoTimes() {
+        assertThat(JobSpec.of("report", time -> time, ZoneOffset.UTC).nextAfter(0))
+                .isEqualTo(Long.MAX_VALUE);
+        assertThat(JobSpec.of("report", time -> time.withHour(25), ZoneOffset.UTC)
+                        .nextAfter(0))
+                .isEqualTo(Long.MAX_VALUE);
     }
 }

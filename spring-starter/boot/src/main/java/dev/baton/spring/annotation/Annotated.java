@@ -2,12 +2,15 @@ package dev.baton.spring.annotation;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.MethodIntrospector;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotationPredicates;
+import org.springframework.core.annotation.MergedAnnotations;
 
 /** Finds annotated methods, and reads the texts of annotations. */
 final class Annotated {
@@ -20,7 +23,16 @@ final class Annotated {
             return Map.of();
         }
         return MethodIntrospector.selectMethods(
-                type, (Method method) -> AnnotatedElementUtils.findMergedAnnotation(method, annotation));
+                type,
+                (Method method) -> all(method, annotation).stream().findFirst().orElse(null));
+    }
+
+    /** Returns all repetitions of an annotation on a method. If it has none, those of the overridden method count. */
+    static <A extends Annotation> List<A> all(Method method, Class<A> annotation) {
+        return MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY).stream(annotation)
+                .filter(MergedAnnotationPredicates.firstRunOf(MergedAnnotation::getAggregateIndex))
+                .map(MergedAnnotation::synthesize)
+                .toList();
     }
 
     /** Returns the text of an annotation without its placeholders. */

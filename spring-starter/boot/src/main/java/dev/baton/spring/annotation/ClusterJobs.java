@@ -11,9 +11,8 @@ import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
-import java.time.DateTimeException;
-import java.time.ZoneId;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -22,6 +21,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.core.Ordered;
 import org.springframework.util.ReflectionUtils;
 
@@ -59,7 +59,9 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource {
     public Object postProcessAfterInitialization(Object bean, String beanName) {
         Class<?> type = AopUtils.getTargetClass(bean);
         ProxyCheck.check(type, ClusterScheduled.class);
-        Annotated.methods(type, ClusterScheduled.class).forEach((method, annotation) -> add(bean, method, annotation));
+        for (Method method : Annotated.methods(type, ClusterScheduled.class).keySet()) {
+            Annotated.all(method, ClusterScheduled.class).forEach(annotation -> add(bean, method, annotation));
+        }
         return bean;
     }
 
@@ -71,10 +73,15 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource {
                     "the method has parameters",
                     "Remove them. CurrentLease has the fencing token.");
         }
-        String name = Annotated.resolve(beans, annotation.name());
+        JobSpecReader reader = new JobSpecReader(annotation, new EmbeddedValueResolver(beans));
+        Optional<JobSpec> spec = specOf(reader, method);
+        if (spec.isEmpty()) {
+            return;
+        }
+        String name = reader.name();
         Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
         ReflectionUtils.makeAccessible(invocable);
-        Job job = new Job(name, specOf(name, method, annotation), bean, invocable);
+        Job job = new Job(name, spec.get(), bean, invocable);
         Job other = found.putIfAbsent(name, job);
         if (other != null) {
             throw ProxyCheck.refusal(
@@ -87,13 +94,10 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource {
         }
     }
 
-    private JobSpec specOf(String name, Method method, ClusterScheduled annotation) {
+    private static Optional<JobSpec> specOf(JobSpecReader reader, Method method) {
         try {
-            return JobSpec.of(
-                    name,
-                    Annotated.resolve(beans, annotation.cron()),
-                    ZoneId.of(Annotated.resolve(beans, annotation.zone())));
-        } catch (IllegalArgumentException | DateTimeException e) {
+            return reader.spec();
+        } catch (IllegalArgumentException e) {
             throw ProxyCheck.refusal(
                     ClusterScheduled.class, method, String.valueOf(e.getMessage()), "Correct the annotation.");
         }

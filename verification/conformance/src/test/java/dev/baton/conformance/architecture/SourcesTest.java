@@ -51,9 +51,9 @@ class SourcesTest {
     @CsvSource({
         "wire, 3122",
         "client-core, 15026",
-        "recipes, 26107",
+        "recipes, 26203",
         "client-bindings, 503",
-        "spring-starter, 7376",
+        "spring-starter, 7563",
         "server-core, 26002",
         "reference-server, 28145",
         "tools/cli, 9769",

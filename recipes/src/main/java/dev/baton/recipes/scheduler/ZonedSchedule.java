@@ -1,0 +1,73 @@
+package dev.baton.recipes.scheduler;
+
+import dev.baton.client.internal.SafeLogger;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.zone.ZoneOffsetTransition;
+import java.time.zone.ZoneRules;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Converts the local times of a job to instants, by the rules of {@link JobSpec#of(String, Function, ZoneId)}. */
+record ZonedSchedule(String job, Function<LocalDateTime, @Nullable LocalDateTime> times, ZoneId zone) {
+    private static final Logger LOG = SafeLogger.of(ZonedSchedule.class);
+
+    /** Returns the first time after another one, both in milliseconds since the epoch, or {@link Long#MAX_VALUE}. */
+    long nextAfter(long millis) {
+        try {
+            long next = nextAfter(Instant.ofEpochMilli(millis));
+            if (next <= millis) {
+                throw new IllegalStateException("the next time is not after " + Instant.ofEpochMilli(millis));
+            }
+            return next;
+        } catch (RuntimeException e) {
+            LOG.warn("a job does not run, because the function for its times has failed name={}", job, e);
+            return Long.MAX_VALUE;
+        }
+    }
+
+    private long nextAfter(Instant after) {
+        ZoneRules rules = zone.getRules();
+        ZoneOffset offset = rules.getOffset(after);
+        LocalDateTime local = LocalDateTime.ofInstant(after, offset);
+        ZoneOffsetTransition repeated = rules.getTransition(local);
+        if (repeated != null && !after.isBefore(repeated.getInstant()) && !hasEveryHour(local.toLocalDate())) {
+            local = repeated.getDateTimeBefore().minusSeconds(1); // this hour has had its times already
+        }
+        ZoneOffsetTransition change = rules.nextTransition(after);
+        while (true) {
+            LocalDateTime next = times.apply(local);
+            if (next == null) {
+                return Long.MAX_VALUE;
+            }
+            if (change == null || next.toInstant(offset).isBefore(change.getInstant())) {
+                return next.toInstant(offset).toEpochMilli();
+            }
+            LocalDateTime before = change.getDateTimeBefore();
+            LocalDateTime behind = change.getDateTimeAfter();
+            boolean everyHour = hasEveryHour((change.isGap() ? before : behind).toLocalDate());
+            if (change.isGap() && !everyHour && next.isBefore(behind)) {
+                return change.getInstant().toEpochMilli();
+            }
+            // the hour that repeats has had its times already, unless the job runs in every hour
+            local = (change.isGap() || everyHour ? behind : before).minusSeconds(1);
+            offset = change.getOffsetAfter();
+            change = rules.nextTransition(change.getInstant());
+        }
+    }
+
+    private boolean hasEveryHour(LocalDate day) {
+        for (int hour = 0; hour < 24; hour++) {
+            LocalDateTime start = day.atTime(hour, 0);
+            LocalDateTime next = times.apply(start.minusSeconds(1));
+            if (next == null || !next.isBefore(start.plusHours(1))) {
+                return false;
+            }
+        }
+        return true;
+    }
+}
