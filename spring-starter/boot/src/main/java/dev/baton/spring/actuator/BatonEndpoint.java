@@ -1,6 +1,7 @@
 package dev.baton.spring.actuator;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.ConnectionDiagnostics;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.discovery.ServiceRegistration;
 import dev.baton.recipes.leader.LeaderLatch;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
@@ -44,6 +46,7 @@ public final class BatonEndpoint {
 
     /** Returns the state as nested maps, for JSON. */
     @ReadOperation
+    @RegisterReflectionForBinding({JobRun.class, ConnectionDiagnostics.Entry.class})
     public Map<String, Object> state() {
         Map<String, Object> state = new LinkedHashMap<>();
         Map<String, Object> connections = new LinkedHashMap<>();

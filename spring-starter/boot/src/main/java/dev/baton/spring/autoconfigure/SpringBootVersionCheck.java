@@ -18,7 +18,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  * would be missing, or the health of the client. Each starter has a file with the name of its artifact.
  */
 final class SpringBootVersionCheck implements ApplicationContextInitializer<ConfigurableApplicationContext> {
-    private static final String STARTER_FILE = "META-INF/baton-starter";
+    static final String STARTER_FILE = "META-INF/baton-starter";
 
     /** The starters, and the beginnings of the versions that they support. */
     private enum Starter {

@@ -20,6 +20,7 @@ import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.aot.AbstractAotProcessor;
 
 /**
  * Reads all sources of one import at the start of the application. A separate client does that and closes at once,
@@ -57,6 +58,11 @@ final class StartupReader {
     }
 
     BatonPropertySource read(ConfigSource source) {
+        if (enabled && Boolean.getBoolean(AbstractAotProcessor.AOT_PROCESSING)) {
+            log.info(
+                    "the build does not read " + source.path() + ", so its properties cannot decide which beans exist");
+            return new BatonPropertySource(source, Map.of(), true);
+        }
         if (!enabled || embedded) {
             // An embedded server starts later, with the beans. ConfigFollower then waits for the properties.
             return new BatonPropertySource(source, Map.of(), !enabled);

@@ -9,9 +9,10 @@ import org.springframework.core.env.Environment;
 
 /**
  * Configures the load balancer of each service. If {@code spring.cloud.loadbalancer.configurations} selects another
- * supplier of Spring Cloud, that one asks the {@code DiscoveryClient}.
+ * supplier of Spring Cloud, that one asks the {@code DiscoveryClient}. The class is public for the code that Spring
+ * AOT generates.
  */
-final class BatonLoadBalancerConfiguration {
+public final class BatonLoadBalancerConfiguration {
     BatonLoadBalancerConfiguration() {}
 
     @Bean
