@@ -49,6 +49,7 @@
     <module>samples/stale-pong</module>
     <module>samples/recipes</module>
     <module>samples/testing</module>
+    <module>samples/kotlin</module>
     <module>tools/distribution</module>
   </modules>
 
