@@ -2,8 +2,14 @@ package dev.baton.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.baton.client.BatonClient;
+import dev.baton.client.Transaction;
+import dev.baton.recipes.lock.LockHandle;
+import dev.baton.recipes.lock.Mutex;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -18,12 +24,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -44,11 +52,22 @@ class ArchiveIT {
     /** A relative link of Markdown, without its heading. */
     private static final Pattern LINK = Pattern.compile("]\\(([^)#:\\s]+)[)#]");
 
+    private static final String PROGRESS = ": \\d+ %|: for \\d+ s";
+    private static final int ZNODES = 20_000;
+
+    /** The digest of {@code super:secret}. */
+    private static final String SUPER_DIGEST = "super:lK75jTNcA+U9vtVEw5vB51mj/w4=";
+
     @TempDir
     private static Path runtimes;
 
     @TempDir
     private Path dir;
+
+    private final List<Process> processes = new ArrayList<>();
+
+    /** The best time of each command line. */
+    private final Map<String, Long> millis = new LinkedHashMap<>();
 
     private Path home;
     private int port;
@@ -90,7 +109,10 @@ class ArchiveIT {
     }
 
     @AfterEach
-    void stop() {
+    void stop() throws InterruptedException {
+        for (Process process : processes) {
+            process.destroyForcibly().waitFor();
+        }
         assertThat(run(script("zkServer.sh"), "stop")).contains("STOPPED");
     }
 
@@ -108,19 +130,22 @@ class ArchiveIT {
         return run(dir, command);
     }
 
+    private static ProcessBuilder process(Path dir, String... command) {
+        ProcessBuilder builder =
+                new ProcessBuilder(command).directory(dir.toFile()).redirectErrorStream(true);
+        builder.environment().clear();
+        builder.environment().put("PATH", "/usr/bin:/bin");
+        builder.environment().put("HOME", dir.toString());
+        builder.environment().put("JAVA_HOME", java().toString());
+        return builder;
+    }
+
     /** Runs a command to its end and returns its output. */
     private static String run(Path dir, String... command) {
         try {
             Path output = Files.createTempFile(dir, "output", ".txt");
-            ProcessBuilder builder = new ProcessBuilder(command)
-                    .directory(dir.toFile())
-                    .redirectErrorStream(true)
-                    .redirectOutput(output.toFile());
-            builder.environment().clear();
-            builder.environment().put("PATH", "/usr/bin:/bin");
-            builder.environment().put("HOME", dir.toString());
-            builder.environment().put("JAVA_HOME", java().toString());
-            Process process = builder.start();
+            Process process =
+                    process(dir, command).redirectOutput(output.toFile()).start();
             if (!process.waitFor(START_MAX.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly();
                 throw new AssertionError(List.of(command) + " does not end");
@@ -209,7 +234,6 @@ class ArchiveIT {
     private void eachAnswerTakesLessThanASecond(String server) {
         String lines = "status;get /a;find /;du /;export /a >a.ndjson;import a.ndjson /b;deleteall /b;digest <a.ndjson;"
                 + "lock /lock -- true;doctor \"$1\";status --connect 127.0.0.1:1;get /a --connect 127.0.0.1:1;leader --connect 127.0.0.1:1";
-        Map<String, Long> millis = new LinkedHashMap<>();
         for (int round = 0; round < 3; round++) {
             for (String line : lines.split(";", -1)) {
                 long start = System.nanoTime();
@@ -226,6 +250,126 @@ class ArchiveIT {
                         .containsIgnoringCase(line.endsWith("127.0.0.1:1") ? "connection refused" : "exit=0");
             }
         }
+        assertLessThanASecond();
+    }
+
+    /**
+     * Measures commands that wait or work for long, from the start of the process to the first answer on a terminal.
+     * The ensemble has three voters, of which one is missing. The best of three counts.
+     */
+    @Test
+    @EnabledIfSystemProperty(named = "baton.full", matches = "true")
+    void eachFirstAnswerTakesLessThanASecond() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "not run: a terminal needs the program script");
+        run(script("baton"), "--version"); // writes the archive of classes
+        int adminPort = freePort();
+        startTwoOfThree(adminPort);
+        Files.writeString(
+                dir.resolve("environment"),
+                "export BATON_CONNECT=127.0.0.1:%d BATON_ADMIN=http://127.0.0.1:%d BATON_AUTH=digest:super:secret"
+                        .formatted(port, adminPort));
+        try (BatonClient client = BatonClient.connect("127.0.0.1:" + port);
+                ServerSocket silent = new ServerSocket(0)) {
+            assertThat(client.awaitConnected(START_MAX)).isTrue();
+            client.create("/big", null);
+            for (int first = 0; first < ZNODES; first += 500) {
+                Transaction some = client.transaction();
+                for (int i = first; i < first + 500; i++) {
+                    some = some.create("/big/" + i, new byte[1000]);
+                }
+                some.commit();
+            }
+            String undo = "undo /big --from member1 --at 0x" + Long.toHexString(client.lastZxid());
+            String add = "member add --wait --timeout 2 'server.4=127.0.0.1:2:3;127.0.0.1:%d'";
+            for (int round = 0; round < 3; round++) {
+                LockHandle held = Mutex.on(client, "/held").acquire(START_MAX);
+                time("lock /held -- echo mine", "Waiting for /held: .* holds it", process -> held.release(), "mine", 0);
+                time("status", "UNREACHABLE", "UNREACHABLE", 7);
+                time("status --watch", "UNREACHABLE", ArchiveIT::pressControlC, "UNREACHABLE", 130);
+                time(add.formatted(1), "Waiting up to 2 s", "Refused: the new member does not serve", 1);
+                time(
+                        add.formatted(silent.getLocalPort()),
+                        "Waiting up to 2 s",
+                        "Refused: the new member does not serve",
+                        1);
+                time("backup save --data-dir member1 files.zip", PROGRESS, "files.zip", 0);
+                time("backup save http.zip", PROGRESS, "http.zip", 0);
+                time("backup verify files.zip", PROGRESS, "Fine: ", 0);
+                time("restore files.zip --to restored", PROGRESS, "Restored ", 0);
+                time("deleteall /big", PROGRESS, "Deleting /big", 0);
+                assertThat(client.exists("/big")).isEmpty();
+                time(undo + " --dry-run", PROGRESS, (ZNODES + 1) + " znodes to create", 0);
+                time(undo + " --yes", PROGRESS, "Done: " + (ZNODES + 1) + " znodes to create", 0);
+                run("rm", "-r", "restored", "files.zip", "http.zip");
+            }
+        }
+        assertLessThanASecond();
+    }
+
+    /** Members without data first wait some time for the third, which could have data. */
+    private void startTwoOfThree(int adminPort) throws IOException {
+        StringBuilder common = new StringBuilder(Files.readString(home.resolve("conf/zoo.cfg"))
+                .replaceAll("(?m)^(clientPort|dataDir|admin.serverPort)=.*$", ""));
+        common.append("reconfigEnabled=true\nadmin.rateLimiterIntervalInMS=0\nDigestAuthenticationProvider.superDigest="
+                + SUPER_DIGEST + "\n");
+        for (int id = 1; id <= 3; id++) {
+            common.append("server.%d=127.0.0.1:%d:%d;127.0.0.1:%d\n"
+                    .formatted(id, freePort(), freePort(), id == 1 ? port : freePort()));
+        }
+        for (int id = 1; id <= 2; id++) {
+            Path data = Files.createDirectory(dir.resolve("member" + id));
+            Files.writeString(data.resolve("myid"), id + "\n");
+            Path config = Files.writeString(
+                    data.resolve("zoo.cfg"),
+                    common + "dataDir=" + data + "\nadmin.serverPort=" + (id == 1 ? adminPort : freePort()) + "\n");
+            String jar = home.resolve("lib/baton-server.jar").toString();
+            processes.add(process(dir, java().resolve("bin/java").toString(), "-jar", jar, config.toString())
+                    .redirectOutput(data.resolve("output").toFile())
+                    .start());
+        }
+    }
+
+    private void time(String line, String first, String last, int exitCode) throws Exception {
+        time(line, first, process -> {}, last, exitCode);
+    }
+
+    /**
+     * Runs a command on a terminal, and notes the time of its first answer.
+     *
+     * @param first a regular expression for the first answer
+     * @param then runs after that answer
+     * @param last a text that the output has when the command has ended
+     */
+    private void time(String line, String first, Consumer<Process> then, String last, int exitCode) throws Exception {
+        Path output = dir.resolve("terminal");
+        String command = "stty cols 200; . ./environment; exec '" + script("baton") + "' " + line;
+        Pattern answer = Pattern.compile(first);
+        long start = System.nanoTime();
+        Process process = process(dir, "script", "-qefc", command, "/dev/null")
+                .redirectOutput(output.toFile())
+                .start();
+        processes.add(process);
+        await(line)
+                .pollInterval(Duration.ofMillis(10))
+                .atMost(START_MAX)
+                .until(() -> !process.isAlive()
+                        || answer.matcher(Files.readString(output)).find());
+        millis.merge(line, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start), Math::min);
+        then.accept(process);
+        assertThat(process.waitFor(START_MAX.toSeconds(), TimeUnit.SECONDS))
+                .as(line)
+                .isTrue();
+        assertThat(Files.readString(output)).as(line).containsPattern(answer).contains(last);
+        assertThat(process.exitValue()).as(line).isEqualTo(exitCode);
+    }
+
+    private static void pressControlC(Process terminal) {
+        PrintStream keys = new PrintStream(terminal.getOutputStream(), false, StandardCharsets.UTF_8);
+        keys.write(3);
+        keys.flush();
+    }
+
+    private void assertLessThanASecond() {
         System.out.println("Milliseconds of the commands: " + millis);
         assertThat(millis).allSatisfy((line, best) -> assertThat(best).as(line).isLessThan(1000));
     }

@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,10 @@ public final class EnsembleProbe {
 
     private final BatonCommand baton;
     private final boolean isBrief;
+
+    /** Returns the time limit of a step for its default. */
+    private final UnaryOperator<Duration> timeout;
+
     private final ServerQueries queries;
     private final BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
     private final List<Thread> threads = new ArrayList<>();
@@ -96,10 +101,11 @@ public final class EnsembleProbe {
         OTHERS
     }
 
-    private EnsembleProbe(BatonCommand baton, boolean isBrief) {
+    private EnsembleProbe(BatonCommand baton, boolean isBrief, UnaryOperator<Duration> timeout) {
+        this.timeout = timeout;
         this.baton = baton;
         this.isBrief = isBrief;
-        this.queries = new ServerQueries(baton, baton.timeout(WAIT));
+        this.queries = new ServerQueries(baton, timeout.apply(WAIT));
     }
 
     /**
@@ -121,7 +127,13 @@ public final class EnsembleProbe {
 
     /** Returns the state of all members, as {@link #run(BatonCommand)}, and of other servers. */
     public static EnsembleState run(BatonCommand baton, List<ServerAddress> others) throws InterruptedException {
-        return new EnsembleProbe(baton, false).run(others);
+        return new EnsembleProbe(baton, false, baton::timeout).run(others);
+    }
+
+    /** Does the same as {@link #run(BatonCommand, List)}, and ignores the option {@code --timeout}. */
+    public static EnsembleState runWithDefaultTimeouts(BatonCommand baton, List<ServerAddress> others)
+            throws InterruptedException {
+        return new EnsembleProbe(baton, false, UnaryOperator.identity()).run(others);
     }
 
     /**
@@ -132,7 +144,7 @@ public final class EnsembleProbe {
      * @param lastList the members that an earlier run has found, or an empty list
      */
     public static EnsembleState runBriefly(BatonCommand baton, List<Member> lastList) throws InterruptedException {
-        EnsembleProbe probe = new EnsembleProbe(baton, true);
+        EnsembleProbe probe = new EnsembleProbe(baton, true, baton::timeout);
         probe.list = lastList;
         return probe.run(List.of());
     }
@@ -142,7 +154,7 @@ public final class EnsembleProbe {
         others.forEach(this::ask);
         askMembers();
         long start = System.nanoTime();
-        long latestEnd = start + baton.timeout(WAIT).toNanos();
+        long latestEnd = start + timeout.apply(WAIT).toNanos();
         long phaseStart = start;
         Phase phase = Phase.FIRST_ANSWER;
         while (pending > 0) {
@@ -186,7 +198,7 @@ public final class EnsembleProbe {
             wait = WAIT_WITHOUT_LEADER;
         }
         // A slow network or machine gives the servers more time.
-        return waitStart + Math.max(baton.timeout(wait).toNanos(), (phaseStart - start) / 2);
+        return waitStart + Math.max(timeout.apply(wait).toNanos(), (phaseStart - start) / 2);
     }
 
     private boolean isLeaderAnswering() {
@@ -371,6 +383,6 @@ public final class EnsembleProbe {
                 admin == null
                         ? null
                         : new AdminClient(admin.url(), baton.auth(), baton.tls(), (int)
-                                baton.timeout(ADMIN_WAIT).toMillis()));
+                                timeout.apply(ADMIN_WAIT).toMillis()));
     }
 }

@@ -5,6 +5,7 @@ import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.EnsembleProbe;
+import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.output.Table;
@@ -133,9 +134,15 @@ public final class MemberCommand implements Callable<Integer> {
         long start = System.nanoTime();
         Member joining = change.joining();
         ServerAddress address = joining == null ? null : joining.client();
-        for (boolean isFirst = true; ; isFirst = false) {
-            List<MemberState> states = EnsembleProbe.run(baton, address == null ? List.of() : List.of(address))
-                    .members();
+        List<ServerAddress> others = address == null ? List.of() : List.of(address);
+        boolean isAnnounced = false;
+        if (!wait.isZero()) {
+            // With --timeout, a probe of the loop waits that long for a silent server.
+            EnsembleState early = EnsembleProbe.runWithDefaultTimeouts(baton, others);
+            isAnnounced = announce(change, early.members(), wait);
+        }
+        while (true) {
+            List<MemberState> states = EnsembleProbe.run(baton, others).members();
             String reason = change.refusal(states);
             if (reason == null) {
                 return;
@@ -143,11 +150,19 @@ public final class MemberCommand implements Callable<Integer> {
             if (!reason.equals(change.reasonToWait(states)) || System.nanoTime() - start >= wait.toNanos()) {
                 throw new CommandException(ExitCode.FAILED, "Refused: " + reason);
             }
-            if (isFirst) {
-                baton.printNote("Waiting up to " + wait.toSeconds() + " s: " + reason);
-            }
+            isAnnounced = isAnnounced || announce(change, states, wait);
             TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
         }
+    }
+
+    /** Prints why the command waits, and returns whether it has to. */
+    private boolean announce(MemberChange change, List<MemberState> states, Duration wait) {
+        String reason = change.reasonToWait(states);
+        if (reason == null || !reason.equals(change.refusal(states))) {
+            return false;
+        }
+        baton.printNote("Waiting up to " + wait.toSeconds() + " s: " + reason);
+        return true;
     }
 
     /**

@@ -269,9 +269,13 @@ class RunningServerTest {
                 " --auth digest:super:secret --timeout 60 --admin http://127.0.0.1:1 --connect 127.0.0.1:" + ports[2];
         try (BatonServer one = member(1, first)) {
             assertThat(one.clientPort()).isEqualTo(ports[2]);
-            CompletableFuture<String> adding =
-                    CompletableFuture.supplyAsync(() -> run(0, "member add --wait " + second + options));
-            awaitNote("Waiting up to 60 s: the new member does not serve");
+            CompletableFuture<String> adding;
+            // The port of the new member accepts connections, and gives no answer.
+            try (ServerSocket silent = new ServerSocket(ports[5])) {
+                assertThat(silent.isBound()).isTrue();
+                adding = CompletableFuture.supplyAsync(() -> run(0, "member add --wait " + second + options));
+                awaitNote("Waiting up to 60 s: the new member does not serve");
+            }
             try (BatonServer two = member(2, first + "\n" + second)) {
                 assertThat(adding.join()).containsPattern("(?m)^2 .* voter .*:" + two.clientPort());
             }
