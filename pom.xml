@@ -472,6 +472,11 @@
               <logback.configurationFile>${maven.multiModuleProjectDirectory}/verification/config/logback-test.xml</logback.configurationFile>
               <baton.test.console>WARN</baton.test.console>
             </systemPropertyVariables>
+            <!-- An engine without a registry cannot pull the images of Testcontainers, which would try for minutes. -->
+            <environmentVariables>
+              <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
+              <TESTCONTAINERS_PULL_TIMEOUT>20</TESTCONTAINERS_PULL_TIMEOUT>
+            </environmentVariables>
           </configuration>
           <executions>
             <execution>
@@ -748,6 +753,32 @@
   </build>
 
   <profiles>
+    <!-- -Dbaton.test.baseImage=IMAGE gives the tests with containers a local image instead of the public ones. -->
+    <profile>
+      <id>local-image</id>
+      <activation>
+        <property>
+          <name>baton.test.baseImage</name>
+        </property>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-failsafe-plugin</artifactId>
+              <configuration>
+                <environmentVariables>
+                  <!-- If the build itself runs in a container, Testcontainers finds the host's address with this image. -->
+                  <TESTCONTAINERS_TINYIMAGE_CONTAINER_IMAGE>${baton.test.baseImage}</TESTCONTAINERS_TINYIMAGE_CONTAINER_IMAGE>
+                </environmentVariables>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+
     <!-- The static checks: -Dbaton.check turns on Error Prone, NullAway and the format check. Error Prone and NullAway run
          inside javac, hence .mvn/jvm.config. The build has its own output, since Maven would take classes that javac has
          compiled without these checks for up to date. -->

@@ -124,12 +124,6 @@
             <baton.test.repository>${settings.localRepository}</baton.test.repository>
             <baton.test.maven>${maven.home}</baton.test.maven>
           </systemPropertyVariables>
-          <environmentVariables>
-            <!-- Without a registry, Testcontainers cannot pull the container that removes the others. -->
-            <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
-            <!-- If the build itself runs in a container, Testcontainers uses this image to find the host's address. -->
-            <TESTCONTAINERS_TINYIMAGE_CONTAINER_IMAGE>baton-base:jre17</TESTCONTAINERS_TINYIMAGE_CONTAINER_IMAGE>
-          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -92,15 +92,7 @@
           </includes>
           <systemPropertyVariables>
             <baton.test.backend>containers</baton.test.backend>
-            <!-- The base of the server's image. Remove this line to use images from a registry. -->
-            <baton.test.baseImage>baton-base:jre17</baton.test.baseImage>
           </systemPropertyVariables>
-          <environmentVariables>
-            <!-- Without a registry, Testcontainers cannot pull the container that removes the others. -->
-            <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
-            <!-- If the build itself runs in a container, Testcontainers uses this image to find the host's address. -->
-            <TESTCONTAINERS_TINYIMAGE_CONTAINER_IMAGE>baton-base:jre17</TESTCONTAINERS_TINYIMAGE_CONTAINER_IMAGE>
-          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -19,8 +19,6 @@
 
   <properties>
     <baton.scenarios.skipped>true</baton.scenarios.skipped>
-    <!-- An image with a Java runtime for the servers. Without it, JUnit reports the tests as not run. -->
-    <baton.test.baseImage>baton-base:jre17</baton.test.baseImage>
   </properties>
 
   <dependencies>
@@ -114,21 +112,12 @@
 
   <build>
     <plugins>
-      <!-- Without a registry, Testcontainers cannot pull the image that removes containers after the tests. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <dependenciesToScan>dev.baton:baton-testing:test-jar</dependenciesToScan>
           <workingDirectory>${project.basedir}/..</workingDirectory>
-          <environmentVariables>
-            <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
-            <!-- Testcontainers uses this image to find the address of the host if the build runs in a container. -->
-            <TESTCONTAINERS_TINYIMAGE_CONTAINER_IMAGE>${baton.test.baseImage}</TESTCONTAINERS_TINYIMAGE_CONTAINER_IMAGE>
-          </environmentVariables>
-          <systemPropertyVariables>
-            <baton.test.baseImage>${baton.test.baseImage}</baton.test.baseImage>
-          </systemPropertyVariables>
         </configuration>
         <executions>
           <!-- With -Dbaton.full=true. The default execution runs the same class on embedded servers. -->

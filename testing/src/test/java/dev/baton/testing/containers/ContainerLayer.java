@@ -1,47 +1,87 @@
 package dev.baton.testing.containers;
 
+import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 import org.testcontainers.DockerClientFactory;
 
-/** Says whether tests with containers can run here. They need a Docker engine and a local base image with Java. */
+/**
+ * Says whether tests with containers can run here. They need a Docker engine, and either the public images of the
+ * Dockerfile or the local image that {@code -Dbaton.test.baseImage} names.
+ */
 final class ContainerLayer {
-    /** System property that names the base image. */
-    static final String BASE_IMAGE_PROPERTY = "baton.test.baseImage";
+    private static final int PULL_MINUTES_MAX = 10;
 
-    private static final ContainerLayer HERE = new ContainerLayer(
-            System.getProperty(BASE_IMAGE_PROPERTY, "baton-base:jre17"),
-            () -> DockerClientFactory.instance().isDockerAvailable(),
-            DockerEngine::has);
+    /** Asks the engine at the first use, and only once. */
+    private static final class Here {
+        static final ContainerLayer LAYER = new ContainerLayer(
+                Optional.ofNullable(System.getProperty(BatonImage.BASE_PROPERTY)),
+                DockerEngine::problem,
+                DockerEngine::has,
+                ContainerLayer::pull);
+    }
 
-    private final String baseImage;
-    private final BooleanSupplier engine;
-    private final java.util.function.Predicate<String> isLocal;
+    private final Optional<String> localImage;
+    private final Optional<String> notRun;
 
-    ContainerLayer(String baseImage, BooleanSupplier engine, java.util.function.Predicate<String> isLocal) {
-        this.baseImage = baseImage;
-        this.engine = engine;
-        this.isLocal = isLocal;
+    ContainerLayer(
+            Optional<String> localImage,
+            Supplier<Optional<String>> engineProblem,
+            Predicate<String> has,
+            Predicate<String> pull) {
+        this.localImage = localImage;
+        this.notRun = engineProblem
+                .get()
+                .or(() -> missingImage(has, pull))
+                .map(reason -> "no container can start: " + reason);
     }
 
     static ContainerLayer here() {
-        return HERE;
+        return Here.LAYER;
     }
 
-    /** Returns the base image. */
+    /** Returns the image that replaces the public ones, if the build names one. */
+    Optional<String> localImage() {
+        return localImage;
+    }
+
+    /** Returns an image with Java and a shell. */
     String baseImage() {
-        return baseImage;
+        return localImage.orElseGet(() -> BatonImage.baseImages().get(0));
     }
 
     /** Returns why tests with containers cannot run here, or an empty value if they can. */
     Optional<String> notRun() {
-        if (!engine.getAsBoolean()) {
-            return Optional.of("not run: no Docker engine");
+        return notRun;
+    }
+
+    private Optional<String> missingImage(Predicate<String> has, Predicate<String> pull) {
+        List<String> needed = localImage.map(List::of).orElseGet(BatonImage::baseImages);
+        Predicate<String> available = localImage.isPresent() ? has : has.or(pull);
+        return needed.stream()
+                .filter(available.negate())
+                .findFirst()
+                .map(image -> "the Docker engine has no image " + image
+                        + (localImage.isPresent() ? "" : ", and cannot pull it")
+                        + ". Name a local image with Java 17 and a shell by -D" + BatonImage.BASE_PROPERTY + "=...");
+    }
+
+    /** Tries once, because Testcontainers would repeat the attempt where no registry answers. */
+    private static boolean pull(String image) {
+        try {
+            return DockerClientFactory.lazyClient()
+                    .pullImageCmd(image)
+                    .start()
+                    .awaitCompletion(PULL_MINUTES_MAX, TimeUnit.MINUTES);
+        } catch (RuntimeException e) {
+            LoggerFactory.getLogger(ContainerLayer.class).warn("cannot pull {}: {}", image, e.getMessage());
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while the engine pulled " + image, e);
         }
-        if (!isLocal.test(baseImage)) {
-            return Optional.of("not run: there is a Docker engine, but no local image " + baseImage
-                    + ". Tag any image with Java 17 and a shell so, or name one by -D" + BASE_IMAGE_PROPERTY + "=...");
-        }
-        return Optional.empty();
     }
 }

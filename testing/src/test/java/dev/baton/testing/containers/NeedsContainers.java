@@ -26,8 +26,8 @@ public @interface NeedsContainers {
                     decide(ContainerLayer.here(), context.getTestMethod().isPresent());
             if (result.isDisabled()) {
                 // The report has the reason too, but few people read it.
-                System.out.println(context.getRequiredTestClass().getSimpleName() + "." + context.getDisplayName() + " "
-                        + result.getReason().orElse(""));
+                System.out.println(context.getRequiredTestClass().getSimpleName() + "." + context.getDisplayName()
+                        + " not run: " + result.getReason().orElse(""));
             }
             return result;
         }

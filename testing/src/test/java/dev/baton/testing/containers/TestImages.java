@@ -8,12 +8,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.images.builder.ImageFromDockerfile;
 import org.testcontainers.utility.DockerImageName;
 
-/** Builds the images for the tests from the local base image, once for each JVM, and deletes them at its end. */
+/** Builds the images for the tests from the base images, once for each JVM, and deletes them at its end. */
 public final class TestImages {
     private static final List<String> APACHE_LIBRARIES = List.of(
             "/org/apache/zookeeper/",
@@ -53,13 +54,12 @@ public final class TestImages {
                                 "reference-server/target/baton-server.jar", runnable(SERVER_MODULE, "baton-server.jar"))
                         .withFileFromPath("tools/cli/bin", COMMAND_LINE_MODULE.resolve("bin"))
                         .withFileFromPath("tools/cli/target/baton.jar", runnable(COMMAND_LINE_MODULE, "baton.jar")),
-                WithBash.IMAGE);
+                ContainerLayer.here().localImage().map(TestImages::withBash));
     }
 
-    /** The base image with the bash of this machine, since usual base images have one. */
-    private static final class WithBash {
-        static final String IMAGE =
-                build(bash(), ContainerLayer.here().baseImage()).asCanonicalNameString();
+    /** Adds the bash of this machine to a local image, since the public base image has one. */
+    private static String withBash(String localImage) {
+        return build(bash(), Optional.of(localImage)).asCanonicalNameString();
     }
 
     private static ImageFromDockerfile bash() {
@@ -93,12 +93,12 @@ public final class TestImages {
         static final DockerImageName IMAGE = build(
                 new ImageFromDockerfile("baton:next-" + ProcessHandle.current().pid(), false)
                         .withFileFromString("Dockerfile", "ARG BASE\nFROM ${BASE}\nLABEL release=next\n"),
-                BatonImage.get().toString());
+                Optional.of(BatonImage.get().toString()));
     }
 
     private static final class Zookeeper {
         static final DockerImageName IMAGE =
-                build(apache(), ContainerLayer.here().baseImage());
+                build(apache(), Optional.of(ContainerLayer.here().baseImage()));
     }
 
     /** Finds the server module. The depth of the working directory differs between modules. */
@@ -113,8 +113,10 @@ public final class TestImages {
                 "no server's Dockerfile above " + Path.of("").toAbsolutePath());
     }
 
-    private static DockerImageName build(ImageFromDockerfile image, String base) {
-        String name = image.withBuildArg("JDK", base).withBuildArg("BASE", base).get();
+    /** Builds an image. Without a base, the Dockerfile chooses it. */
+    private static DockerImageName build(ImageFromDockerfile image, Optional<String> base) {
+        base.ifPresent(given -> image.withBuildArg("JDK", given).withBuildArg("BASE", given));
+        String name = image.get();
         // Testcontainers would use another container for this, whose image is missing on machines without a registry.
         Runtime.getRuntime().addShutdownHook(new Thread(() -> remove(name)));
         return DockerImageName.parse(name);
