@@ -1,0 +1,26 @@
+version: 2
+updates:
+  - package-ecosystem: maven
+    directories: ["/", "/samples/shop"]
+    schedule: { interval: weekly }
+    cooldown: { default-days: 7 }
+    groups:
+      libraries:
+        update-types: [minor, patch]
+    ignore:
+      - dependency-name: "dev.baton:*"
+      # Newer versions of Error Prone do not run on JDK 17.
+      - dependency-name: "com.google.errorprone:*"
+      # The build tests each supported line of these projects. A new line needs a decision.
+      - dependency-name: "org.springframework*:*"
+        update-types: ["version-update:semver-major", "version-update:semver-minor"]
+      - dependency-name: "org.apache.zookeeper:*"
+        update-types: ["version-update:semver-major", "version-update:semver-minor"]
+
+  - package-ecosystem: github-actions
+    directory: /
+    schedule: { interval: monthly }
+    cooldown: { default-days: 7 }
+    groups:
+      actions:
+        patterns: ["*"]
