@@ -32,6 +32,7 @@
     <module>testing/containers</module>
     <module>verification/benchmarks</module>
     <module>verification/simulation</module>
+    <module>verification/workflows</module>
     <module>spring-starter/boot</module>
     <module>spring-starter/starter</module>
     <module>spring-starter/starter-boot3</module>

@@ -1,0 +1,48 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  full:
+    name: All tests
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@v6
+        with: { persist-credentials: false }
+      - uses: actions/setup-java@v5
+        with: { distribution: temurin, java-version: 17, cache: maven }
+      - run: .ci/install-tools
+      - run: .ci/test --require-containers -T1 --fail-at-end -Dbaton.full=true
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with: { name: reports, path: "**/target/*-reports/" }
+
+  simulate:
+    name: 10,000 new seeds
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@v6
+        with: { persist-credentials: false }
+      - uses: actions/setup-java@v5
+        with: { distribution: temurin, java-version: 17, cache: maven }
+      - run: .ci/simulate
+
+  native:
+    name: Native images of the shop
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v6
+        with: { persist-credentials: false }
+      # No cache: the script installs Baton into the local repository, where no other build may find it.
+      - uses: actions/setup-java@v5
+        with: { distribution: graalvm, java-version: 25 }
+      - run: .ci/native
