@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,8 @@ public record ServerAddress(String host, int port) {
     boolean refusesConnections() {
         try {
             for (InetAddress address : InetAddress.getAllByName(host)) {
-                try (Socket socket = new Socket()) {
+                // The search for a proxy would count as time of the connection, and is slow on a busy machine.
+                try (Socket socket = new Socket(Proxy.NO_PROXY)) {
                     socket.connect(new InetSocketAddress(address, port), REFUSAL_MILLIS);
                     return false;
                 } catch (ConnectException e) {

@@ -56,7 +56,7 @@ class SourcesTest {
         "spring-starter, 7563",
         "server-core, 26002",
         "reference-server, 28145",
-        "tools/cli, 9796",
+        "tools/cli, 9798",
         "testing, 6729",
         "verification/simulation, 16426",
         "verification/benchmarks, 6914"
