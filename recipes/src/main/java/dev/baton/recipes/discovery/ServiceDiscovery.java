@@ -187,7 +187,7 @@ public final class ServiceDiscovery {
         return RecipeUtils.await(client, () -> queryForInstancesAsync(service));
     }
 
-    /** Does the same as {@link #query} and returns a future. */
+    /** Does the same as {@link #queryForInstances} and returns a future. */
     @CheckReturnValue
     public CompletableFuture<List<ServiceInstance>> queryForInstancesAsync(String service) {
         String path = path(service);

@@ -63,6 +63,7 @@ public final class NodeValue<T> implements AutoCloseable {
     /**
      * A value as the client read it, for {@link #compareAndSet}.
      *
+     * @param <T> the type of the value
      * @param value the value; empty if the znode did not exist
      * @param zxid the transaction that wrote the value; 0 if the znode did not exist
      */

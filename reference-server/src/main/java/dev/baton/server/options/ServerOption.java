@@ -61,6 +61,7 @@ public final class ServerOption<T> {
     /**
      * A value that was read from text.
      *
+     * @param <T> the type of the value
      * @param value the value to use
      * @param warning one line for the operator if the server uses another value than the text says, or null
      */

@@ -49,11 +49,11 @@ class SourcesTest {
     @CsvSource({
         "wire, 3122",
         "client-core, 15026",
-        "recipes, 26107",
+        "recipes, 26108",
         "client-bindings, 503",
         "spring-starter, 7376",
         "server-core, 26002",
-        "reference-server, 28145",
+        "reference-server, 28146",
         "tools/cli, 9769",
         "testing, 6729",
         "verification/simulation, 16426",

@@ -1,0 +1,48 @@
+# .ci/site builds the site with this file. pages.py adds the pages of the repository and the navigation.
+site_name: Baton
+site_description: Distributed locks, leader election, queues, service discovery and configuration for Java
+copyright: Apache-2.0
+docs_dir: theme
+hooks: [pages.py]
+
+theme:
+  name: material
+  font: false # The reader's browser loads nothing from other sites.
+  icon:
+    logo: material/lock
+  favicon: assets/icon.svg
+  palette:
+    - media: "(prefers-color-scheme: light)"
+      scheme: default
+      primary: black
+      toggle: {icon: material/weather-night, name: Use dark colours}
+    - media: "(prefers-color-scheme: dark)"
+      scheme: slate
+      primary: black
+      toggle: {icon: material/weather-sunny, name: Use light colours}
+  features:
+    - content.code.copy
+    - navigation.indexes
+    - navigation.prune
+    - navigation.sections
+    - navigation.tabs
+    - search.highlight
+extra:
+  version:
+    provider: mike # This names the format of versions.json, which add_version.py writes.
+extra_css: [site.css]
+
+markdown_extensions:
+  - sane_lists
+  - tables
+  - toc:
+      permalink: true
+      slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}} # the anchors of GitHub
+  - pymdownx.highlight
+  - pymdownx.magiclink
+  - pymdownx.superfences:
+      custom_fences:
+        - {name: mermaid, class: mermaid, format: !!python/name:pymdownx.superfences.fence_code_format }
+
+validation:
+  links: {anchors: warn, absolute_links: warn, unrecognized_links: warn}
