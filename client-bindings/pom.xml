@@ -17,6 +17,7 @@
 
   <properties>
     <baton.module.name>dev.baton.bindings</baton.module.name>
+    <baton.japicmp.phase>verify</baton.japicmp.phase>
   </properties>
 
   <dependencies>
@@ -63,11 +64,6 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.mockito</groupId>
-      <artifactId>mockito-core</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -17,6 +17,7 @@
 
   <properties>
     <baton.module.name>dev.baton.server.core</baton.module.name>
+    <baton.japicmp.phase>verify</baton.japicmp.phase>
   </properties>
 
   <dependencies>
@@ -36,11 +37,6 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.mockito</groupId>
-      <artifactId>mockito-core</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
