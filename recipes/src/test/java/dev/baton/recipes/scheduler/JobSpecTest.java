@@ -28,7 +28,7 @@ class JobSpecTest {
     void aFunctionThatFailsOrDoesNotAdvanceHasNoTimes() {
         assertThat(JobSpec.of("report", time -> time, ZoneOffset.UTC).nextAfter(0))
                 .isEqualTo(Long.MAX_VALUE);
-        assertThat(JobSpec.of("report", time -> time.withHour(25), ZoneOffset.UTC)
+        assertThat(JobSpec.of("report", time -> time.plusYears(Integer.MAX_VALUE), ZoneOffset.UTC)
                         .nextAfter(0))
                 .isEqualTo(Long.MAX_VALUE);
     }
