@@ -213,8 +213,7 @@ final class EnsembleGuard {
     }
 
     /** Reports which members are necessary to elect a leader that has all acknowledged transactions. */
-    void reportNeeded() {
-        SortedSet<Long> needed = context.election.neededVoters();
+    void reportNeeded(SortedSet<Long> needed) {
         if (!needed.isEmpty()) {
             context.quorum().voters().forEach(this::reportIncomplete);
             report(

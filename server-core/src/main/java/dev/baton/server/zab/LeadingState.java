@@ -245,6 +245,11 @@ final class LeadingState implements RoleState {
         return true;
     }
 
+    /** Returns whether a quorum has not promised the new epoch yet. */
+    boolean awaitsPromises() {
+        return phase == ZabPhase.DISCOVERY;
+    }
+
     private LearnerStream stream() {
         return Objects.requireNonNull(stream);
     }

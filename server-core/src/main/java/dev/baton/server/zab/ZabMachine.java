@@ -470,7 +470,10 @@ public final class ZabMachine {
 
     /** Returns the members without which no leader can be elected, because others have lost data. */
     public SortedSet<Long> neededVoters() {
-        return context.election.neededVoters();
+        // A member of Apache ZooKeeper may show only in its promise that it has lost data.
+        return role instanceof LeadingState leading && leading.awaitsPromises()
+                ? context.election.histories().awaited()
+                : context.election.neededVoters();
     }
 
     /** Returns the last zxid in the log, committed or not. */
@@ -606,9 +609,9 @@ public final class ZabMachine {
                     changed = true;
                 }
                 warnOfAwaited(now);
-                context.guard.reportNeeded();
             }
         }
+        context.guard.reportNeeded(neededVoters());
     }
 
     private void warnOfAwaited(long now) {

@@ -70,6 +70,22 @@ class IncompleteVoterTest {
         assertThat(probe.take()).contains("LEADING SYNCHRONIZATION PROGRESS");
     }
 
+    /** A member of Apache ZooKeeper can replace its first vote unheard. Then only its promise shows its new disk. */
+    @Test
+    void anElectedLeaderNamesTheMemberWhosePromiseItNeeds() {
+        ZabProbe probe = new ZabProbe(3, 3, knowing(Map.of(2L, new HistoryEnd(1, 0)), E1 + 1));
+        probe.from(2, vote(new Vote(3, E1 + 1, 1, 1))).pass(300 * ZabProbe.MILLI);
+        assertThat(probe.take()).contains("LEADING DISCOVERY ELECTED");
+        assertThat(probe.zab.neededVoters()).isEmpty();
+
+        probe.promises(2, 0, 0, 0);
+        assertThat(probe.zab.neededVoters()).containsExactly(1L);
+        assertThat(probe.warnings()).anyMatch(text -> text.startsWith("no leader can be elected without members [1]"));
+
+        probe.promises(1, 1, 1, E1 + 1);
+        assertThat(probe.zab.neededVoters()).isEmpty();
+    }
+
     @Test
     void aMemberThatHasLostDataDoesNotConfirmALeader() {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty());

@@ -54,7 +54,7 @@ class SourcesTest {
         "recipes, 26203",
         "client-bindings, 503",
         "spring-starter, 7563",
-        "server-core, 26002",
+        "server-core, 26009",
         "reference-server, 28145",
         "tools/cli, 9796",
         "testing, 6729",
