@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.conformance.harness.ClientUnderTest;
 import dev.baton.conformance.harness.ClientUnderTest.Created;
+import dev.baton.conformance.harness.OperationRefusedException;
 import dev.baton.data.Acl;
 import dev.baton.data.CreateMode;
 import dev.baton.data.ErrorCode;
@@ -115,8 +116,13 @@ class CreateModesIT extends PairingSuite {
     void ttlNodesGoWhenChildlessAndUntouched() {
         create(root + "/short", CreateMode.PERSISTENT_WITH_TTL, 200);
         create(root + "/long", CreateMode.PERSISTENT_WITH_TTL, HOUR_MILLIS);
-        create(root + "/parent", CreateMode.PERSISTENT_WITH_TTL, 200);
-        client.create(root + "/parent/child", "");
+        // On a busy machine, the parent can expire before it has its child.
+        await().pollInSameThread()
+                .ignoreException(OperationRefusedException.class)
+                .untilAsserted(() -> {
+                    create(root + "/parent", CreateMode.PERSISTENT_WITH_TTL, 200);
+                    client.create(root + "/parent/child", "");
+                });
         String sequential = create(root + "/s-", CreateMode.PERSISTENT_SEQUENTIAL_WITH_TTL, 200)
                 .path();
 
