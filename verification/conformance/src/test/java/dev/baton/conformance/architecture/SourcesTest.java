@@ -51,12 +51,12 @@ class SourcesTest {
     @CsvSource({
         "wire, 3122",
         "client-core, 15026",
-        "recipes, 26203",
+        "recipes, 26204",
         "client-bindings, 503",
         "spring-starter, 7563",
         "server-core, 26009",
-        "reference-server, 28145",
-        "tools/cli, 9796",
+        "reference-server, 28146",
+        "tools/cli, 9798",
         "testing, 6729",
         "verification/simulation, 16426",
         "verification/benchmarks, 6914"
