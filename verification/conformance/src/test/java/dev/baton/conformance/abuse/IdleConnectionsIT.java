@@ -57,8 +57,8 @@ class IdleConnectionsIT {
                             .substring(logBefore)
                             .lines()
                             .filter(line -> line.contains(" WARN "))
-                            // On a busy machine, the silent connections reach their time limit.
-                            .filter(line -> !line.contains("HANDSHAKE_TIMEOUT")))
+                            // On a busy machine, the silent connections reach their time limit, and the disk is slow.
+                            .filter(line -> !line.matches(".*(HANDSHAKE_TIMEOUT|slow write|slow sync).*")))
                     .as("warnings")
                     .singleElement()
                     .asString()

@@ -341,10 +341,13 @@ class TlsPortIT {
 
     @Test
     void aCertificateThatNobodyTrustsIsRefusedAlsoWhereNoneWillDo() throws IOException {
-        try (TlsSocket stranger = TlsSocket.showing(shared.secureClientPort(), second)) {
-            // With TLS 1.3 the client's handshake ends before the server has checked the client's certificate.
-            assertThatThrownBy(() -> stranger.ask("srvr")).isInstanceOf(IOException.class);
-        }
+        // With TLS 1.3 the client's handshake can end before the server has checked the client's certificate.
+        assertThatThrownBy(() -> {
+                    try (TlsSocket stranger = TlsSocket.showing(shared.secureClientPort(), second)) {
+                        stranger.ask("srvr");
+                    }
+                })
+                .isInstanceOf(IOException.class);
         try (TlsSocket known = TlsSocket.showing(shared.secureClientPort(), own)) {
             assertThat(known.ask("srvr")).contains("Mode: standalone");
         }
