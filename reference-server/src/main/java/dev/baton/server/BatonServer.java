@@ -358,7 +358,7 @@ public final class BatonServer implements AutoCloseable {
     }
 
     /**
-     * Returns the port where operators reach this server over HTTP, or 0 if there is none. {@link AdminOptions} has its
+     * Returns the port where operators reach this server over HTTP, or 0 if there is none. {@code AdminOptions} has its
      * settings.
      */
     public int adminPort() {

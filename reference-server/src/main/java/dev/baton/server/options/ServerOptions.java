@@ -76,7 +76,7 @@ public final class ServerOptions {
         return with(OptionTable.DATA_DIR, dir);
     }
 
-    /** Sets the client port. With 0 the server takes a free port, which {@link BatonServer#clientPort()} returns. */
+    /** Sets the client port. With 0 the server takes a free port, which {@code BatonServer.clientPort()} returns. */
     public ServerOptions withClientPort(int port) {
         return with(OptionTable.CLIENT_PORT, port);
     }
