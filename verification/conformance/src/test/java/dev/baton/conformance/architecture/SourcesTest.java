@@ -54,7 +54,7 @@ class SourcesTest {
         "recipes, 26204",
         "client-bindings, 503",
         "spring-starter, 7563",
-        "server-core, 26002",
+        "server-core, 26009",
         "reference-server, 28146",
         "tools/cli, 9798",
         "testing, 6729",
