@@ -36,6 +36,13 @@
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-spring-boot</artifactId>
+      <!-- That module names Spring Boot 4, and Gradle would take the highest version. -->
+      <exclusions>
+        <exclusion>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -106,6 +106,14 @@ class ReleaseIT {
         }
     }
 
+    /** Gradle takes the highest version that any POM names. */
+    @Test
+    void theStarterForSpringBoot3BringsNoSpringBoot4() {
+        assertThat(file("baton-spring-boot3-starter", ".pom"))
+                .content()
+                .containsPattern("<exclusion>\\s*<groupId>org.springframework.boot</groupId>\\s*<artifactId>\\*<");
+    }
+
     @Test
     void eachJarHasSourcesAndEachPublicPackageHasJavadoc() throws IOException {
         List<String> pages = new ArrayList<>();
