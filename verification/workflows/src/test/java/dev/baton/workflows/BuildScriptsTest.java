@@ -145,6 +145,18 @@ class BuildScriptsTest extends ScriptSuite {
     }
 
     @Test
+    void onlyTheMachinesOfGitHubGetUserNamespacesForChromium() throws Exception {
+        machineWithJdkAndMaven();
+        sandbox.stub("sudo", "");
+        sandbox.run(".ci/install-tools").success();
+        assertThat(sandbox.calls("sudo")).isEmpty();
+
+        sandbox.environment.put("RUNNER_ENVIRONMENT", "github-hosted");
+        sandbox.run(".ci/install-tools").success();
+        assertThat(sandbox.calls("sudo")).singleElement().asString().contains("unprivileged_userns=0");
+    }
+
+    @Test
     void onlyTheJdkAndMavenAreRequired() throws Exception {
         sandbox.stub("id", "echo 0");
         sandbox.stub("apt-get", "exit 100");
