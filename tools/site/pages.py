@@ -14,6 +14,7 @@ from mkdocs.structure.files import File, InclusionLevel
 
 ROOT = Path(__file__).resolve().parents[2]
 VERSION = os.environ["BATON_VERSION"]
+SNAPSHOT = ElementTree.parse(ROOT / "pom.xml").find("{*}version").text
 REPOSITORY = ElementTree.parse(ROOT / "tools/release/pom.xml").find("{*}properties/{*}baton.repository.url").text
 REVISION = "HEAD" if VERSION.endswith("-SNAPSHOT") else "v" + VERSION
 CONTENTS = "docs/README.md"
@@ -25,7 +26,9 @@ LIST_ITEM = re.compile(r"([-*]|\d+\.) +")
 
 
 def read(path):
-    return (ROOT / path).read_text(encoding="utf-8")
+    """Returns a page with the version of the site. Only the changelog speaks of the snapshot itself."""
+    text = (ROOT / path).read_text(encoding="utf-8")
+    return text if path == "CHANGELOG.md" else text.replace(SNAPSHOT, VERSION)
 
 
 def files_below(folder):

@@ -1,5 +1,5 @@
 # Three members: kubectl apply -k kubernetes
-# Build and push the image first, and enter its name here.
+# Enter the name of the image here: that of a release, or one that you have built and pushed.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: baton

@@ -38,6 +38,10 @@ class SiteIT {
         assertThat(versions.resolve("index.html")).content().contains("url=0.10.0/");
         Path site = versions.resolve("0.10.0");
         assertThat(site.resolve("search/search_index.json")).content().contains("docs/recipes/mutex/#guarantee");
+        assertThat(site.resolve("docs/tutorials/first-lock/index.html"))
+                .content()
+                .contains("0.10.0")
+                .doesNotContainPattern("\\d-SNAPSHOT");
         assertThat(site.resolve("ARCHITECTURE/index.html")).content().contains("class=\"mermaid\"", "mermaid.js");
         assertThat(site.resolve("source/" + SOURCE + "/index.html")).content().contains("com.example.orders");
         assertThat(site.resolve("javadoc/element-list"))
