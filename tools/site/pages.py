@@ -14,7 +14,7 @@ from mkdocs.structure.files import File, InclusionLevel
 
 ROOT = Path(__file__).resolve().parents[2]
 VERSION = os.environ["BATON_VERSION"]
-SNAPSHOT = ElementTree.parse(ROOT / "pom.xml").find("{*}version").text
+SNAPSHOT = ElementTree.parse(ROOT / "pom.xml").find("{*}parent/{*}version").text
 REPOSITORY = ElementTree.parse(ROOT / "tools/release/pom.xml").find("{*}properties/{*}baton.repository.url").text
 REVISION = "HEAD" if VERSION.endswith("-SNAPSHOT") else "v" + VERSION
 CONTENTS = "docs/README.md"
