@@ -138,10 +138,10 @@ class BuildScriptsTest extends ScriptSuite {
         sandbox.run(".ci/install-tools").success();
         assertThat(sandbox.calls("micromamba"))
                 .as("the second run finds the programs")
-                .hasSize(3)
+                .hasSize(2)
                 .allMatch(call -> call.contains("--override-channels -c conda-forge"));
-        sandbox.stub("mvn", "actionlint && gradle && mkdocs");
-        assertThat(sandbox.run(".ci/test").success()).startsWith("found\nfound\nfound\n");
+        sandbox.stub("mvn", "actionlint && mkdocs");
+        assertThat(sandbox.run(".ci/test").success()).startsWith("found\nfound\n");
     }
 
     @Test
