@@ -58,7 +58,7 @@ class SourcesTest {
         "reference-server, 28146",
         "tools/cli, 9798",
         "testing, 6729",
-        "verification/simulation, 16426",
+        "verification/simulation, 16436",
         "verification/benchmarks, 6914"
     })
     void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {

@@ -8,6 +8,7 @@ import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.ViolationError;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -39,6 +40,9 @@ final class DoubleBarrierWorkload extends RecipeProgram {
          * time.
          */
         private final Set<String> abandoned = new TreeSet<>();
+
+        /** The {@code ready} of the barrier that each participant is entering or leaving now. */
+        private final Map<DoubleBarrierWorkload, String> inside = new LinkedHashMap<>();
 
         private boolean complete;
 
@@ -74,12 +78,15 @@ final class DoubleBarrierWorkload extends RecipeProgram {
         }
 
         /**
-         * If the last member of a round closes its client, no other client deletes {@code ready}. The members also stop
-         * their attempts two session timeouts after they should have left.
+         * If the last member of a round closes its client or crashes, no other client deletes {@code ready}. The members
+         * also stop their attempts two session timeouts after they should have left.
          */
         @Override
         public boolean canStay(String path) {
-            return abandoned.contains(path);
+            return abandoned.contains(path)
+                    || inside.entrySet().stream()
+                            .anyMatch(one ->
+                                    !one.getKey().isAlive() && one.getValue().equals(path));
         }
 
         private int members() {
@@ -131,6 +138,7 @@ final class DoubleBarrierWorkload extends RecipeProgram {
         long asked = recipeWorkloads.historyChecker.lastZxid();
         boolean calm = recipeWorkloads.isCalming();
         DistributedDoubleBarrier recipe = DistributedDoubleBarrier.on(client(), barrier, rounds.members());
+        rounds.inside.put(this, barrier + "/" + READY);
         track(
                 recipe.enterAsync(timeout().multipliedBy(2)),
                 entry -> {
@@ -140,6 +148,7 @@ final class DoubleBarrierWorkload extends RecipeProgram {
                     entered(entry, round, asked);
                 },
                 error -> {
+                    rounds.inside.remove(this);
                     if (error instanceof ClientClosedException) {
                         rounds.abandoned.add(barrier + "/" + READY);
                     }
@@ -162,6 +171,7 @@ final class DoubleBarrierWorkload extends RecipeProgram {
         track(
                 entry.leaveAsync(timeout().multipliedBy(2)),
                 allLeft -> {
+                    rounds.inside.remove(this);
                     if (allLeft) {
                         recipeWorkloads.reached(CoveragePoint.RECIPE_DOUBLE_BARRIER_LEFT);
                     } else {
