@@ -92,7 +92,10 @@ record Growth(ServerOptions options, Duration warmUp, Duration window, PrintWrit
     /** Kills and starts the server at each size. The memory is that of the started server. */
     void znodes(List<Integer> sizes) throws Exception {
         try (ServerProcess server = ServerProcess.start(ServerKind.BATON, options)) {
-            server.awaitServing(Frames.create(Scripts.ROOT, null, 0));
+            server.awaitServing(READ_ROOT);
+            try (RawConnection connection = RawConnection.open(server.port(), ANSWER_WITHIN_MILLIS)) {
+                connection.call(Frames.create(Scripts.ROOT, null, 0));
+            }
             long emptyHeap = server.liveHeapBytes();
             int count = 0;
             for (int size : sizes) {
