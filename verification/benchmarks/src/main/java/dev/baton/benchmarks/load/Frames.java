@@ -28,9 +28,14 @@ public final class Frames {
 
     /** Returns the connect request of a new session. */
     public static byte[] connect(int timeoutMillis) {
+        return connect(timeoutMillis, 0, new byte[ConnectResponse.PASSWORD_BYTES]);
+    }
+
+    /** Returns the connect request that resumes a session. */
+    static byte[] connect(int timeoutMillis, long sessionId, byte @Nullable [] password) {
         var out = new WireWriter();
         int mark = out.beginFrame();
-        new ConnectRequest(0, 0, timeoutMillis, 0, new byte[ConnectResponse.PASSWORD_BYTES], false).writeTo(out);
+        new ConnectRequest(0, 0, timeoutMillis, sessionId, password, false).writeTo(out);
         out.endFrame(mark);
         return out.toByteArray();
     }

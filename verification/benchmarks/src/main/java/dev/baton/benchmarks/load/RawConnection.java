@@ -20,34 +20,40 @@ public final class RawConnection implements AutoCloseable {
 
     private final SocketChannel channel;
     private final DataInputStream in;
+    private final ConnectResponse session;
     private int lastXid;
 
-    private RawConnection(SocketChannel channel, DataInputStream in) {
+    private RawConnection(SocketChannel channel, byte[] connectRequest) throws IOException {
         this.channel = channel;
-        this.in = in;
+        in = new DataInputStream(channel.socket().getInputStream());
+        channel.write(ByteBuffer.wrap(connectRequest));
+        session = ConnectResponse.read(new WireReader(readFrame()));
+        if (session.isExpired()) {
+            throw new LoadFailedException("the server answered that the session has expired");
+        }
     }
 
     /** Connects to a local port and opens a session. */
     public static RawConnection open(int port, int answerWithinMillis) throws IOException {
+        return connect(port, answerWithinMillis, Frames.connect(SESSION_TIMEOUT_MILLIS));
+    }
+
+    /** Resumes this session on a new connection, also after {@link #drop()}. */
+    public RawConnection resume(int port, int answerWithinMillis) throws IOException {
+        byte[] request = Frames.connect(SESSION_TIMEOUT_MILLIS, session.sessionId(), session.password());
+        return connect(port, answerWithinMillis, request);
+    }
+
+    private static RawConnection connect(int port, int answerWithinMillis, byte[] request) throws IOException {
         SocketChannel channel = SocketChannel.open();
         try {
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
             channel.socket().connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), answerWithinMillis);
             channel.socket().setSoTimeout(answerWithinMillis);
-            var connection = new RawConnection(
-                    channel, new DataInputStream(channel.socket().getInputStream()));
-            connection.handshake();
-            return connection;
+            return new RawConnection(channel, request);
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
-        }
-    }
-
-    private void handshake() throws IOException {
-        channel.write(ByteBuffer.wrap(Frames.connect(SESSION_TIMEOUT_MILLIS)));
-        if (ConnectResponse.read(new WireReader(readFrame())).isExpired()) {
-            throw new LoadFailedException("a new session was answered as expired");
         }
     }
 

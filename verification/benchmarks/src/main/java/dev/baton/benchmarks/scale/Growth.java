@@ -47,9 +47,10 @@ record Growth(ServerOptions options, Duration warmUp, Duration window, PrintWrit
     /** The observers start with little compilation, because they share the cores with the leader. */
     private static final List<String> OBSERVER_JVM = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
-    void sessions(List<Integer> sizes) throws Exception {
+    /** Keeps at most {@code connectionsMax} sessions connected. A row with more sessions names that number. */
+    void sessions(List<Integer> sizes, int connectionsMax) throws Exception {
         try (ServerProcess server = ServerProcess.start(ServerKind.BATON, options);
-                var sessions = new IdleSessions(server.port())) {
+                var sessions = new IdleSessions(server.port(), connectionsMax)) {
             server.awaitServing(READ_ROOT);
             LoadRun.measure(server.port(), warmUpLoad(), lane -> Scripts.pings(), server);
             long emptyHeap = server.liveHeapBytes();
@@ -58,7 +59,13 @@ record Growth(ServerOptions options, Duration warmUp, Duration window, PrintWrit
                 TimeUnit.NANOSECONDS.sleep(warmUp.toNanos());
                 String time = format("CPU: %.1f %% of a core", server.cpuPercentDuring(window));
                 sessions.checkAlive();
-                printMemory(server, size, "idle sessions", emptyHeap, time);
+                // A probe of awaitServing that timed out leaves a session, so the server may have more.
+                int open = Integer.parseInt(server.monitored("zk_global_sessions"));
+                if (open < size) {
+                    throw new LoadFailedException("the server has " + open + " sessions, and not " + size);
+                }
+                String connected = size > connectionsMax ? format(", %,d connected", connectionsMax) : "";
+                printMemory(server, size, "idle sessions" + connected, emptyHeap, time);
             }
         }
     }
@@ -66,7 +73,7 @@ record Growth(ServerOptions options, Duration warmUp, Duration window, PrintWrit
     /** Gives each watch a separate path, which needs the most memory. The znodes do not exist. */
     void watches(List<Integer> sizes) throws Exception {
         try (ServerProcess server = ServerProcess.start(ServerKind.BATON, options);
-                var sessions = new IdleSessions(server.port())) {
+                var sessions = new IdleSessions(server.port(), WATCHING_SESSIONS)) {
             server.awaitServing(READ_ROOT);
             LoadRun.measure(server.port(), warmUpLoad(), lane -> Scripts.pings(), server);
             sessions.growTo(Math.min(WATCHING_SESSIONS, sizes.get(sizes.size() - 1) / BenchNodes.GROUP_SIZE));

@@ -13,33 +13,48 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Sessions that send a ping every five seconds, as Baton's client does. One thread sends all requests. Not thread-safe. */
+/**
+ * Sessions that send a ping every five seconds, as Baton's client does. A session beyond the limit of connections
+ * connects for each ping. One thread sends all requests. Not thread-safe.
+ */
 final class IdleSessions implements AutoCloseable {
     private static final int ANSWER_WITHIN_MILLIS = 60_000;
     private static final long PING_MICROS = 5_000_000;
 
     private final int port;
+    private final int connectionsMax;
     private final ScheduledExecutorService sender = Executors.newSingleThreadScheduledExecutor();
     private final SplittableRandom offsets = new SplittableRandom(1);
     private final List<RawConnection> sessions = new ArrayList<>();
     private final List<Future<?>> pings = new ArrayList<>();
 
-    IdleSessions(int port) {
+    IdleSessions(int port, int connectionsMax) {
         this.port = port;
+        this.connectionsMax = connectionsMax;
     }
 
     void growTo(int count) throws IOException {
         while (sessions.size() < count) {
             RawConnection session = RawConnection.open(port, ANSWER_WITHIN_MILLIS);
             sessions.add(session);
+            boolean connected = sessions.size() <= connectionsMax;
+            if (!connected) {
+                session.drop();
+            }
             pings.add(sender.scheduleAtFixedRate(
-                    () -> ping(session), offsets.nextLong(PING_MICROS), PING_MICROS, TimeUnit.MICROSECONDS));
+                    () -> ping(session, connected), offsets.nextLong(PING_MICROS), PING_MICROS, TimeUnit.MICROSECONDS));
         }
     }
 
-    private static void ping(RawConnection session) {
+    private void ping(RawConnection session, boolean connected) {
         try {
-            session.ping();
+            if (connected) {
+                session.ping();
+            } else {
+                RawConnection resumed = session.resume(port, ANSWER_WITHIN_MILLIS);
+                resumed.ping();
+                resumed.drop();
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

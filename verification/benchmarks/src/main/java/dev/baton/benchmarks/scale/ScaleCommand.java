@@ -1,9 +1,11 @@
 package dev.baton.benchmarks.scale;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import dev.baton.benchmarks.load.BenchNodes;
 import dev.baton.benchmarks.load.LoadFailedException;
 import dev.baton.benchmarks.server.ServerOptions;
 import java.io.PrintWriter;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,9 +26,12 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         showDefaultValues = true,
         description = "Grows Baton's server through several sizes, and prints its costs at each size.",
-        footer = "Ends with 1 if a server failed. Each session needs a file descriptor (ulimit -n).")
+        footer = "Ends with 1 if a server failed.")
 public final class ScaleCommand implements Callable<Integer> {
     private static final int FAILED = 1;
+
+    /** The server and this process each need fewer descriptors than this for their files and event loops. */
+    private static final int RESERVED_DESCRIPTORS = 100;
 
     enum Part {
         SESSIONS,
@@ -43,6 +48,12 @@ public final class ScaleCommand implements Callable<Integer> {
 
     @Option(names = "--sessions", split = ",", description = "Numbers of idle sessions.")
     List<Integer> sessions = List.of(1_000, 10_000, 20_000);
+
+    @Option(
+            names = "--connections",
+            description = "Most idle sessions that stay connected. Each further session connects for each ping."
+                    + " The default is a little below the limit of file descriptors (ulimit -Hn).")
+    int connections = descriptorsMax() - RESERVED_DESCRIPTORS;
 
     @Option(names = "--watches", split = ",", description = "Numbers of watches, in whole thousands.")
     List<Integer> watches = List.of(1_000_000, 3_000_000, 10_000_000);
@@ -81,7 +92,7 @@ public final class ScaleCommand implements Callable<Integer> {
         try {
             for (Part part : parts) {
                 switch (part) {
-                    case SESSIONS -> growth.sessions(ascending(sessions));
+                    case SESSIONS -> growth.sessions(ascending(sessions), connections);
                     case WATCHES -> growth.watches(ascending(watches));
                     case ZNODES -> growth.znodes(ascending(znodes));
                     case OBSERVERS -> {
@@ -95,6 +106,12 @@ public final class ScaleCommand implements Callable<Integer> {
             spec.commandLine().getErr().println(e.getMessage());
             return FAILED;
         }
+    }
+
+    private static int descriptorsMax() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? (int) Math.min(unix.getMaxFileDescriptorCount(), Integer.MAX_VALUE)
+                : Integer.MAX_VALUE;
     }
 
     private static List<Integer> ascending(List<Integer> sizes) {

@@ -29,6 +29,13 @@ class ScaleCommandTest {
                 .containsPattern("10,000 znodes" + memory + "start: ");
     }
 
+    /** The command itself fails if the server has fewer sessions, or refuses to resume one. */
+    @Test
+    void sessionsBeyondTheLimitOfConnectionsStayOpen() {
+        assertThat(run("--parts=SESSIONS", "--sessions=50,300", "--connections=50"))
+                .contains("| 50 idle sessions |", "| 300 idle sessions, 50 connected |");
+    }
+
     /** The command itself fails if the leader serves another number of observers than it should. */
     @Test
     @EnabledIfSystemProperty(named = "baton.full", matches = "true")
