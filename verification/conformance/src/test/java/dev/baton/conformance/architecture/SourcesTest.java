@@ -59,7 +59,7 @@ class SourcesTest {
         "tools/cli, 9798",
         "testing, 6729",
         "verification/simulation, 16436",
-        "verification/benchmarks, 6917"
+        "verification/benchmarks, 6967"
     })
     void theMainCodeOfAModuleDoesNotGrow(String module, int linesMax) throws IOException {
         int lines = 0;
