@@ -1,10 +1,17 @@
 package dev.baton.benchmarks.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.baton.benchmarks.load.Frames;
+import dev.baton.benchmarks.load.RawConnection;
+import dev.baton.benchmarks.server.ServerKind;
+import dev.baton.benchmarks.server.ServerOptions;
+import dev.baton.benchmarks.server.ServerProcess;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -29,11 +36,25 @@ class ScaleCommandTest {
                 .containsPattern("10,000 znodes" + memory + "start: ");
     }
 
-    /** The command itself fails if the server has fewer sessions, or refuses to resume one. */
+    /** The command itself fails if the server has fewer sessions. */
     @Test
-    void sessionsBeyondTheLimitOfConnectionsStayOpen() {
+    void aRowWithMoreSessionsThanConnectionsNamesBoth() {
         assertThat(run("--parts=SESSIONS", "--sessions=50,300", "--connections=50"))
                 .contains("| 50 idle sessions |", "| 300 idle sessions, 50 connected |");
+    }
+
+    @Test
+    void aNewConnectionResumesTheSameSession() throws Exception {
+        var options = ServerOptions.under(home).withJvmOptions(List.of("-Xmx256m"));
+        try (ServerProcess server = ServerProcess.start(ServerKind.BATON, options)) {
+            server.awaitServing(Frames.getData("/"));
+            RawConnection first = RawConnection.open(server.port(), 60_000);
+            first.drop();
+
+            first.resume(server.port(), 60_000).close();
+
+            assertThatThrownBy(() -> first.resume(server.port(), 60_000)).hasMessageContaining("has expired");
+        }
     }
 
     /** The command itself fails if the leader serves another number of observers than it should. */
